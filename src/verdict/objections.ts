@@ -49,6 +49,7 @@ import {
 import { DROPPED_FLOWS } from "#plan/uses/index.js";
 import { refuseLostModules, refuseOtherNaming } from "./boot-harms.js";
 import { findMissedFiles } from "./loose-files.js";
+import { refuseMissedNodes } from "./missed-nodes.js";
 import { refuseLostLogins } from "./new-rules.js";
 import type { ObjectionRow } from "./objection.js";
 import {
@@ -99,6 +100,7 @@ export const TO_TARGET: readonly ObjectionRow<CheckedEnds>[] = [
     leadsTo: "refused",
     find: (change) => refuseForDownHosts(change, [...findMissedFiles(change.request, change).keys()]),
   },
+  { name: "missed-node", leadsTo: "refused", isCheck: true, find: refuseMissedNodes },
   { name: "undone-commit", leadsTo: "refused", isCheck: true, find: refuseUndoneCommits },
   {
     name: "lost-nic-name",

@@ -11,8 +11,10 @@ import {
   type Result,
   type Snapshot,
 } from "#model/index.js";
+import { readCopiedFiles } from "./copied-files.js";
 import { readingOnce, readNamedFile } from "./folder-tree.js";
 import { findLeftOut } from "./leave-out.js";
+import { readListedNodes } from "./listed-nodes.js";
 import { loadFleet } from "./load-fleet.js";
 import { openManifestFiles } from "./manifest-files.js";
 import { nameTrees } from "./name-trees.js";
@@ -90,6 +92,10 @@ export function openEdits(
       readBalancers: (network) =>
         directory === undefined ? undefined : withBalancers({ ...network, directory }).balancers,
       live,
+      ...(directory !== undefined && {
+        copied: readCopiedFiles(directory),
+        nodes: readListedNodes(directory, loaded.value.fleet),
+      }),
       leftOut: leftOut.value,
     }),
   );

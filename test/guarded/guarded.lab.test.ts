@@ -105,6 +105,8 @@ describe("A guarded change on booted hosts", () => {
       `cd "$(ls -d snapshots/* | tail -n 1)" && grep -lF ${STORAGE} hosts/*/traffic.json`,
     ]);
     expect(users.stdout).toBe("hosts/n2/traffic.json\n");
+    const again = await site.run("apply", "--change", "change.yaml", "--guarded", ...options);
+    expect(again.stdout, again.stderr).toMatch(/^Nothing to do/);
     const back = await site.run("rollback", ...options);
     expect(back.code, back.stdout + back.stderr).toBe(0);
     expect(await findChanges(site, before)).toEqual([]);

@@ -22,11 +22,11 @@ import {
   wiringSchema,
 } from "#formats/iproute2/index.js";
 import { arpAnswersSchema, measurementSchema } from "#formats/measured/index.js";
-import { scanJsonSchema } from "#formats/pins/index.js";
+import { nodesSchema, scanJsonSchema } from "#formats/pins/index.js";
 import { sha256OfJson } from "#model/index.js";
 import { baselineSchema, memorySchema, silenceSchema } from "#monitor/watch/index.js";
 import { planFileSchema } from "#plan/file/index.js";
-import { appliedSchema, readPackageVersion } from "#workspace/index.js";
+import { appliedSchema, copiedSchema, readPackageVersion } from "#workspace/index.js";
 import { ROOT } from "./root.js";
 
 /** The formats of each version. Once a version is released, its entry never changes. */
@@ -69,6 +69,7 @@ const FORMATS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     pins: "eef04ffea11a",
     fleet: "508af1fbedbe",
     change: "18bec88ed5e4",
+    standing: "ac9fc98686a4",
   },
 };
 
@@ -91,6 +92,7 @@ it("A version names one set of stored formats: to change one, raise the version 
     fleet: hashShape(fleetJsonSchema()),
     change: hashShape(changeJsonSchema()),
     pins: hashShape(scanJsonSchema()),
+    standing: fingerprint(nodesSchema, copiedSchema),
   }).toEqual(FORMATS[version]);
 });
 

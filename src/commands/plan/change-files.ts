@@ -32,7 +32,8 @@ export function doubtChangeFiles(options: ChangeOptions): readonly string[] {
     const edited = edit({ from: target, ...file });
     if (!edited.ok) return false;
     const { after, hosts, files, details } = edited.value;
-    return after !== null && hosts.length + files.length + details.requested.size === 0;
+    const work = [...details.requested.values()].flatMap((each) => [...each.files, ...each.activations]);
+    return after !== null && hosts.length + files.length + work.length === 0;
   };
   const base = from?.startsWith("git:") ? shellQuote(from.slice("git:".length)) : "BASE";
   return listNewChangeFiles(fleet, from, to)

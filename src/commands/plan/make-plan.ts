@@ -28,6 +28,7 @@ import { readPlannedTexts } from "#workspace/index.js";
 import { doubtChangeFiles } from "./change-files.js";
 import { type EditedChange, nixOf, printRefusedEdit, readChange } from "./change-option.js";
 import { findDoubts } from "./find-doubts.js";
+import { withoutFormerNodes } from "./former-nodes.js";
 import { warnOfIdleNames } from "./idle-names.js";
 import { findOutdated } from "./outdated.js";
 import { planOpened } from "./plan.js";
@@ -76,7 +77,7 @@ async function planAndWrite(
   given: PlanOptions & Attendance,
   context: CommandContext,
 ): Promise<MadePlan | null> {
-  const options = await chooseStart(given, context);
+  const options = withoutFormerNodes(await chooseStart(given, context), context);
   const known = { ...options, isSnapshotNamed: given.snapshot !== undefined };
   const stale = findOutdated(known);
   const edited = blaming(stale, () => withProgress(context, READING, () => readChange(options)));

@@ -9,6 +9,7 @@ import {
   withKeptSshConfig,
 } from "#output/terminal/index.js";
 import { readNamedFile } from "#workspace/index.js";
+import { recordCopiedFiles } from "../refresh/record-copied-files.js";
 import { refresh } from "../refresh/refresh.js";
 import { updateFindings } from "../sync/update-findings.js";
 import { say } from "./messages.js";
@@ -28,7 +29,9 @@ export async function refreshStart(given: PlanOptions, context: CommandContext):
   const { file: fleet } = findFleet(options.fleet);
   const followsHosts =
     isHome(fleet, options.from) && (options.to === undefined || !isHome(fleet, options.to));
-  return { ...options, fleet, snapshot: await refresh({ ...options, fleet, followsHosts }, context) };
+  const snapshot = await refresh({ ...options, fleet, followsHosts }, context);
+  await recordCopiedFiles({ ...options, fleet, snapshot }, context);
+  return { ...options, fleet, snapshot };
 }
 
 /**

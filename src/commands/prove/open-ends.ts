@@ -28,7 +28,7 @@ export function openEnds(plan: PlanFile, planned: PlannedTree): Result<OpenedCha
     return err(`the plan starts from the snapshot \`${name}\`, which is not in the checkout`);
   const collected = openNetwork({ kind: "snapshot", directory });
   if (!collected.ok) return inWords(collected);
-  const whole = openFiles(plan, planned, collected.value.snapshot);
+  const whole = openFiles(plan, planned, collected.value.snapshot, directory);
   const files = whole.ok ? leaveOut(whole.value, planned.leaveOut) : whole;
   if (!files.ok) return inWords(files);
   const loading = listLoadingHosts(plan);
@@ -44,6 +44,7 @@ function openFiles(
   { readWith = {} }: PlanFile,
   planned: PlannedTree,
   state: Snapshot | undefined,
+  directory?: string,
 ): Result<OpenedChange, Failure> {
   const { fleetFile: file, from, to, nix = "auto" } = planned;
   const source = {
@@ -58,7 +59,7 @@ function openFiles(
       from: { ...source, file, tree: from },
       change: to,
       leaveOut: planned.leaveOut,
-      ...(state && { live: state }),
+      ...(state && { live: state, directory }),
     });
     if (!edited.ok) return edited;
     const { before, after, details } = edited.value;

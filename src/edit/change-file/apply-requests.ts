@@ -1,5 +1,5 @@
 import type { Wish } from "#formats/change/index.js";
-import { contains, formatIp, formatPrefix, isIPv6, prefix } from "#model/ip/index.js";
+import { contains, formatIp, formatPrefix, type Ip, isIPv6, prefix } from "#model/ip/index.js";
 import { useNic } from "./apply-links.js";
 import { applyMtu } from "./apply-mtu.js";
 import { applyNetwork } from "./apply-network.js";
@@ -70,7 +70,10 @@ function setLength(
   { length, family, source }: Extract<Wish, { kind: "prefix" }>,
 ): void {
   const { issues, scope } = granting;
-  const candidates = addressesInScope(granting, aim, family);
+  const inScope = addressesInScope(granting, aim, family);
+  // An address that this file adds is there already when the file is applied again.
+  const others = inScope.filter(({ ip }) => !granting.coming.some((wish) => addsAddress(wish, ip)));
+  const candidates = others.length === 1 && scope.within === null ? others : inScope;
   if (candidates.length === 0 && !passesOver(granting))
     issues.push(
       blameUnread([aim], source) ??
@@ -85,6 +88,11 @@ function setLength(
     settle(granting, aim, { what, value: String(length), source });
   }
   aim.addresses = aim.addresses.map((each) => (candidates.includes(each) ? { ...each, length } : each));
+}
+
+function addsAddress(wish: Wish, ip: Ip): boolean {
+  if (wish.kind === "address-add") return wish.address.address === ip;
+  return wish.kind === "network" && contains(wish.network, ip);
 }
 
 function addAddress(granting: Granting, { address, source }: Extract<Wish, { kind: "address-add" }>): void {

@@ -37,8 +37,9 @@ import type { EditedFleet, EditedHost, FileEdit } from "./edit-result.js";
 import { editSettings } from "./edit-settings.js";
 import { findHostEdits } from "./find-edits.js";
 import { grantChange } from "./grant-change.js";
-import type { SourceFiles } from "./granting.js";
+import type { FileInPlace, SourceFiles } from "./granting.js";
 import { listEdits } from "./listed-edits.js";
+import { findMissedNodes, type ListedNodes } from "./listed-nodes.js";
 import { note } from "./messages.js";
 import { placeWork } from "./place-work.js";
 import { findUncheckedHosts, proveEdits } from "./prove-edits.js";
@@ -55,6 +56,9 @@ interface Opened extends FileTools {
   readonly loaded: LoadedFleet;
   readonly tree: ConfigurationTree;
   readonly live: Snapshot | undefined;
+  /** What the snapshot says of the files that the change copies, and of the clusters' nodes. */
+  readonly copied?: readonly FileInPlace[];
+  readonly nodes?: ListedNodes;
   readonly isRulesOnly: boolean;
   readonly isPlanned?: boolean;
   readonly leftOut?: readonly HostId[];
@@ -125,7 +129,7 @@ function editAndReview(opened: Opened): Result<EditedFleet, Failure> {
 }
 
 function editTree(opened: Opened): Result<EditedFleet, Failure> {
-  const { change, loaded, tree, live, read, placeOf } = opened;
+  const { change, loaded, tree, live, nodes, read, placeOf } = opened;
   const boot = (fleet: Fleet): Result<Network, Failure> =>
     wholeNetwork(networkOf({ ...loaded, fleet }, tree, { read, placeOf }));
   const before = boot(loaded.fleet);
@@ -150,7 +154,7 @@ function editTree(opened: Opened): Result<EditedFleet, Failure> {
   const unchecked = findUncheckedHosts(tree, edited, { aims: granted.aims, read });
   const caveats = noteUnchecked(unchecked);
   const remarks = [...new Set(granted.caveats)];
-  const requested = placeWork(granted, tree, edited);
+  const requested = placeWork(granted, tree, edited, live === undefined ? null : (opened.copied ?? []));
   const start = fleets.before === loaded.fleet ? before : boot(fleets.before);
   if (!start.ok) return start;
   const target = withChangedClusters(fleets.after, granted.changedClusters);
@@ -159,11 +163,8 @@ function editTree(opened: Opened): Result<EditedFleet, Failure> {
   if (!after.ok) return after;
   const exported = noteExports(start.value, after.value.network, wanted);
   const details = {
-    caveats,
-    remarks,
-    renumbered: granted.renumbered,
-    requested,
-    editedFiles: [...edited.texts.keys()],
+    ...{ caveats, remarks, requested, renumbered: granted.renumbered, editedFiles: [...edited.texts.keys()] },
+    missedNodes: live && nodes ? findMissedNodes(change, { files: before.value, live, nodes }) : [],
   };
   return ok({
     before: start.value,

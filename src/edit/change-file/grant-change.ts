@@ -7,16 +7,24 @@ import {
   type Fleet,
   type Host,
   type HostId,
+  type Issue,
   type Snapshot,
   type Source,
   viewOf,
 } from "#model/index.js";
-import { findIps, formatIp, IPV6 } from "#model/ip/index.js";
+import { contains, covers, findIps, formatIp, IPV6, type Prefix } from "#model/ip/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { applyLinks } from "./apply-links.js";
 import { applyRequest } from "./apply-requests.js";
 import { type ChangeContext, type Granting, settle } from "./granting.js";
-import { type AimedAddress, aimedRoutes, type HostAim, isInSubnet, startAim } from "./host-aim.js";
+import {
+  type AimedAddress,
+  aimedRoutes,
+  type HostAim,
+  isInSubnet,
+  leasesOfAim,
+  startAim,
+} from "./host-aim.js";
 import { withoutLeased } from "./leased.js";
 import { mistake, note } from "./messages.js";
 import { applyNodeNetwork } from "./node-network.js";
@@ -65,12 +73,15 @@ export function grantChange(
     }),
   );
   const context: ChangeContext = {
-    ...{ fleet, byHost, sources, read, leftOut, renumbered: [], changedClusters: new Map() },
+    ...{ fleet, byHost, sources, read, leftOut, coming: [], renumbered: [], changedClusters: new Map() },
     ...{ issues: [], notes: [], caveats: [], refusals: [], settled: new Map(), work: new Map() },
   };
   // A host also follows entries that do not select it, such as one that moves its server.
   const untouched = leftOut.flatMap((id) => byHost.get(id) ?? []).map(copyAim);
-  for (const entry of change.entries) applyEntry(context, entry);
+  for (const [index, entry] of change.entries.entries()) {
+    const coming = change.entries.slice(index).flatMap((each) => (each.kind === "hosts" ? each.wishes : []));
+    applyEntry({ ...context, coming }, entry);
+  }
   for (const aim of untouched) {
     byHost.set(aim.host.id, aim);
     context.work.delete(aim.host.id);
@@ -134,8 +145,31 @@ function applyEntry(context: ChangeContext, entry: ChangeEntry): void {
 }
 
 function applyToHosts(context: ChangeContext, entry: Extract<ChangeEntry, { kind: "hosts" }>): void {
-  let granting = grantingOf(context, entry.hosts, entry.scope, entry.source);
+  const granting = grantingOf(context, entry.hosts, entry.scope, entry.source);
   if (granting === null) return;
+  const issues: Issue[] = [];
+  const isExcused = hasLeftNetwork(granting);
+  applyWishes({ ...granting, issues }, entry);
+  context.issues.push(...issues.filter(({ code }) => !(isExcused && code === "change/no-address")));
+}
+
+/** Whether the network of `within` is empty because the hosts have this very change, which takes them out of it. */
+function hasLeftNetwork({ scope: { within }, aims, coming }: Granting): boolean {
+  const isUsed = (network: Prefix): boolean =>
+    aims.some(({ addresses }) => addresses.some(({ ip }) => contains(network, ip)));
+  if (within === null || isUsed(within)) return false;
+  return coming.some((wish) => {
+    if (wish.kind === "address-remove") return contains(within, wish.ip);
+    if (wish.kind === "dhcp") return wish.isOn && aims.some((aim) => leasesOfAim(aim).length > 0);
+    if (wish.kind === "network") return wish.replaces && isUsed(wish.network);
+    return (
+      wish.kind === "renumber" && (covers(wish.from, within) || covers(within, wish.from)) && isUsed(wish.to)
+    );
+  });
+}
+
+function applyWishes(selected: Granting, entry: Extract<ChangeEntry, { kind: "hosts" }>): void {
+  let granting = selected;
   const within = entry.scope.within ?? entry.wishes.find((wish) => wish.kind === "renumber")?.from;
   if (within !== undefined) noteUnknownAddresses(granting, within);
   for (const request of entry.links ?? []) {

@@ -28,7 +28,20 @@ export interface HostRequest extends Partial<Omit<RequestedWork, "files">> {
   readonly files?: readonly (Omit<RequestedFile, "path" | "old"> & { readonly path?: string })[];
   /** The command that a rollback repeats, for want of an `undo`. */
   readonly repeated?: string | undefined;
+  /** It comes from `files`, whether or not the host has them already. */
+  readonly isCopy?: true;
   readonly source: Source;
+}
+
+/** What a host has at a path that a change file writes or removes. */
+export interface FileInPlace {
+  readonly host: string;
+  readonly at: string;
+  /** null if the file does not exist. A file with any other text than that of the change is not recorded. */
+  readonly digest: string | null;
+  readonly mode?: string;
+  /** The names and then the numbers of its user and group. */
+  readonly owners?: readonly string[];
 }
 
 /** What all entries of a change file work on. */
@@ -37,6 +50,8 @@ export interface ChangeContext {
   readonly byHost: ReadonlyMap<HostId, HostAim>;
   /** Hosts that keep their files. */
   readonly leftOut: readonly HostId[];
+  /** What this entry and the later ones ask for. The hosts have some of it if the file was applied before. */
+  readonly coming: readonly Wish[];
   readonly issues: Issue[];
   readonly notes: string[];
   /** Notes that belong under the verdict of a plan. */

@@ -9,5 +9,7 @@
 export { editFleet } from "./edit.js";
 export type { HostRefusal } from "./edit-hosts.js";
 export type { EditedFleet, EditResult, FileEdit } from "./edit-result.js";
-export type { SourceFile, SourceFiles } from "./granting.js";
+export type { FileInPlace, SourceFile, SourceFiles } from "./granting.js";
 export type { ConfigurationEdit } from "./listed-edits.js";
+export { findFormerNodes, type ListedNodes } from "./listed-nodes.js";
+export { matchHosts } from "./select-hosts.js";

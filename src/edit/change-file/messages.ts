@@ -30,6 +30,10 @@ const NARROW = "Select one with `within:` (a network), `link:` or `segment:`.";
 /** Errors found when a parsed change file is compared with the fleet. */
 export const mistake = {
   unknownHost: unknownName("host"),
+  unknownGroup: error("unknown-host", (name: string, selectors: readonly string[]) => ({
+    message: `Unknown host \`${name}\`. A group needs a selector, and there are no patterns.`,
+    hint: `Did you mean ${selectors.map((each) => `\`${each}\``).join(" or ")}?`,
+  })),
   unknownCluster: unknownName("cluster"),
   unknownSegment: unknownName("segment"),
   nobody: error("nobody", (selector: string, known: readonly string[]) => ({
@@ -176,6 +180,8 @@ export const vipMistake = {
 
 /** Notes for the operator that accompany the edits. */
 export const note = {
+  copiedAlready: (hosts: readonly HostId[]): string =>
+    `The files for ${listed(hosts)} are in place, so their \`activate\` does not run. To run it anyway, give it an entry without \`files\`.`,
   nothingToRemove: (host: HostId, what: string): string => `${host}: nothing to remove, it has no ${what}.`,
   withoutFiles: (hosts: readonly HostId[]): string =>
     `Skipped, because the fleet file lists no config files: ${listed(hosts)}.`,

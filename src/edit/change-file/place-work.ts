@@ -4,6 +4,7 @@ import {
   type FleetHost,
   findRootInTree,
   type HostId,
+  hasDigest,
   isNetworkEntry,
   overlayTree,
   type RequestedFile,
@@ -12,7 +13,8 @@ import {
 import { listHostFiles } from "#plan/file/index.js";
 import { findPathInTree, type Obstacle, refuseFile, refuseHost } from "#plan/guarded/index.js";
 import type { EditedTexts } from "./edit-hosts.js";
-import type { ChangeContext, HostRequest } from "./granting.js";
+import type { ChangeContext, FileInPlace, HostRequest } from "./granting.js";
+import { note } from "./messages.js";
 
 interface Placing {
   readonly tree: ConfigurationTree;
@@ -23,24 +25,52 @@ interface Placing {
 
 /**
  * Joins each host's requests. A file that has a place in the config directory is also put there, so that the model reads it like any
- * other edit. What cannot be written is added to the refusals.
+ * other edit. What cannot be written is added to the refusals. An entry whose files are all in place keeps only its check. `copied`: what
+ * the hosts have; null for a plan from files alone.
  */
 export function placeWork(
-  { fleet, work }: Pick<ChangeContext, "fleet" | "work">,
+  { fleet, work, notes }: Pick<ChangeContext, "fleet" | "work" | "notes">,
   tree: ConfigurationTree,
   edited: EditedTexts,
+  copied: readonly FileInPlace[] | null,
 ): ReadonlyMap<HostId, RequestedWork> {
   if (work.size === 0) return new Map();
   const placing = { tree, edited, taken: new Set(edited.texts.keys()) };
-  const placed = new Map(
-    fleet.hosts.flatMap((host) => {
-      const requests = work.get(host.id);
-      return requests === undefined ? [] : [[host.id, joinRequests(host, requests, placing)] as const];
-    }),
-  );
+  const placed = new Map<HostId, RequestedWork>();
+  const idle = new Set<HostId>();
+  for (const host of fleet.hosts) {
+    const requests = work.get(host.id)?.map((request) => {
+      const { isCopy, files = [], activations = [] } = request;
+      const isDone =
+        isCopy && files.length > 0 && files.every((file) => isInPlace(host, file, placing, copied));
+      if (isDone && activations.length > 0) idle.add(host.id);
+      return isDone ? { ...request, files: [], activations: [] } : request;
+    });
+    if (requests !== undefined) placed.set(host.id, joinRequests(host, requests, placing));
+  }
+  if (idle.size > 0) notes.push(note.copiedAlready([...idle]));
   if (edited.refusals.length === 0) refuseSharedFiles(fleet, placed, placing);
   if (edited.refusals.length === 0) refuseLastFiles(fleet, placed, placing);
   return placed;
+}
+
+/** Without live state, only a copy in the config directory is evidence, and it shows no mode, no owner and no absence. */
+function isInPlace(
+  host: FleetHost,
+  wanted: WantedFile,
+  { tree, taken }: Placing,
+  copied: readonly FileInPlace[] | null,
+): boolean {
+  const { at, text, mode, owner } = wanted;
+  const { file, isInTree } = locate(host, wanted, tree);
+  if (isInTree && (taken.has(file.path) || (file.old ?? null) !== text)) return false;
+  if (copied === null) return isInTree && text !== null && (mode ?? owner) === undefined;
+  const found = copied.find((each) => each.host === host.id && each.at === at);
+  if (found === undefined || !hasDigest(text, found.digest)) return false;
+  const isOwner = (name: string, index: number): boolean =>
+    [index, index + 2].some((place) => found.owners?.[place] === name);
+  const hasMode = mode === undefined || Number.parseInt(mode, 8) === Number.parseInt(found.mode ?? "", 8);
+  return hasMode && (owner?.split(":").every(isOwner) ?? true);
 }
 
 function joinRequests(host: FleetHost, requests: readonly HostRequest[], placing: Placing): RequestedWork {

@@ -23,5 +23,5 @@ export function applyWork(context: ChangeContext, entry: Extract<ChangeEntry, { 
   const isAll = entry.hosts.every(({ kind }) => kind === "all");
   for (const host of selectHosts(context, entry.hosts))
     if (!isAll || host.device === undefined)
-      requestWork(context, host, { files, activations, checks, repeated, source });
+      requestWork(context, host, { files, activations, checks, repeated, source, isCopy: true });
 }

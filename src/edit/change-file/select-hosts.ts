@@ -27,7 +27,11 @@ function selectOne(fleet: Fleet, selector: HostSelector): readonly HostId[] | Is
     case "host": {
       const known = fleet.hosts.map(({ id }) => id);
       const ids = known.filter((id) => id === selector.name);
-      return ids.length > 0 ? ids : mistake.unknownHost(source, selector.name, known);
+      if (ids.length > 0) return ids;
+      const groups = guessGroups(fleet, selector.name);
+      return groups.length > 0
+        ? mistake.unknownGroup(source, selector.name, groups)
+        : mistake.unknownHost(source, selector.name, known);
     }
     case "cluster": {
       const known = fleet.clusters.map(({ name }) => name);
@@ -45,7 +49,28 @@ function selectOne(fleet: Fleet, selector: HostSelector): readonly HostId[] | Is
   }
 }
 
+/** The selectors that a name may stand for, if it is written like a group or a pattern of Ansible. */
+function guessGroups(fleet: Fleet, name: string): readonly string[] {
+  const word = name.toLowerCase().replace(/^(?:k8s|k3s|kube)[-_]|s$/g, "");
+  const stem = /^([^*?[]*)[*?[]/.exec(name)?.[1];
+  const isMeant = (group: string): boolean => group.toLowerCase().replace(/s$/, "") === word;
+  const roles = fleet.hosts
+    .filter(({ id, role }) => (stem === undefined ? isMeant(role) : id.startsWith(stem)))
+    .map(({ role }) => `role=${role}`);
+  return [
+    ...new Set(roles),
+    ...fleet.clusters.flatMap((cluster) => (isMeant(cluster.name) ? `cluster=${cluster.name}` : [])),
+    ...fleet.segments.flatMap(({ id }) => (isMeant(id) ? `segment=${id}` : [])),
+  ];
+}
+
+/** The hosts that a selector matches; none if it has a mistake. */
+export function matchHosts(fleet: Fleet, selector: HostSelector): readonly HostId[] {
+  const found = selectOne(fleet, selector);
+  return "code" in found ? [] : found;
+}
+
 /** The hosts of a cluster, servers first. */
-function membersOf(cluster: Cluster): readonly HostId[] {
+export function membersOf(cluster: Cluster): readonly HostId[] {
   return [...cluster.servers, ...cluster.agents].map(({ host }) => host);
 }

@@ -1,3 +1,4 @@
+import type { ListedNode } from "#formats/pins/index.js";
 import {
   FLANNEL_ANNOTATION_PREFIX,
   FLANNEL_ANNOTATIONS,
@@ -34,6 +35,16 @@ export function parseFlannel(stdout: string): FlannelObjects | null {
     (other) => other.namespace === first.namespace && isSameValue(other.flags, flags),
   );
   return { daemonSet: agree ? first : rest, nodes };
+}
+
+/** All Nodes in the same output, with their internal addresses. */
+export function parseNodes(stdout: string): readonly ListedNode[] {
+  return stdout
+    .split("\n")
+    .map(parseLine)
+    .flatMap(({ kind, words: [name, ...addresses] }) =>
+      kind === "node" && name !== undefined ? { name, addresses } : [],
+    );
 }
 
 function parseLine(line: string): Line {

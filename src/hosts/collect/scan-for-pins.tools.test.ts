@@ -111,6 +111,15 @@ const fromMap = (name: string, key: string) => ({
   valueFrom: { configMapKeyRef: { name: "net", key } },
 });
 
+it("The nodes of a real API server are listed, with or without flannel", async () => {
+  const found = await scanForPins({ sessionOf, hosts: [HOST], clusters: [[HOST]] });
+  expect(JSON.parse(new Map(found.get(HOST)?.files).get("nodes.json") ?? "")).toEqual([
+    { name: "a", addresses: ["10.0.0.1"] },
+    { name: "b", addresses: ["10.0.0.2"] },
+    { name: "without-flannel", addresses: ["10.0.0.3"] },
+  ]);
+});
+
 describe("flannel's settings in a real API server", () => {
   it("are only the Nodes' annotations if no DaemonSet runs it", async () => {
     expect(await collect()).toEqual({

@@ -1,6 +1,13 @@
 import { readFileSync } from "node:fs";
 import { packagePath } from "#disk/index.js";
-import { PINS_FILE, POD_NETWORK_FILE, POOLS_FILE, renderScan, type Scan } from "#formats/pins/index.js";
+import {
+  NODES_FILE,
+  PINS_FILE,
+  POD_NETWORK_FILE,
+  POOLS_FILE,
+  renderScan,
+  type Scan,
+} from "#formats/pins/index.js";
 import {
   ASK_KUBECTL,
   CLUSTER_PINS_SCRIPT,
@@ -12,7 +19,7 @@ import {
 } from "#hosts/discover/index.js";
 import { askHost, inParallel, type SessionOf, TOOL_PATH } from "#hosts/probe/index.js";
 import type { HostId } from "#model/index.js";
-import { parseFlannel } from "./parse-flannel.js";
+import { parseFlannel, parseNodes } from "./parse-flannel.js";
 
 /** What to scan. */
 export interface PinsRequest {
@@ -126,7 +133,12 @@ async function addFlannel(sessionOf: SessionOf, host: HostId, look: Answer): Pro
   const objects = answer.ok ? parseFlannel(answer.value.stdout) : null;
   if (objects === null)
     return { ...look, unread: [...look.unread, { place: "flannel's settings", why: "failed" }] };
-  return { ...look, files: [...look.files, ["flannel.json", `${JSON.stringify(objects)}\n`]] };
+  const nodes = answer.ok ? parseNodes(answer.value.stdout) : [];
+  const files = Object.entries({ "flannel.json": objects, ...(nodes.length > 0 && { [NODES_FILE]: nodes }) });
+  return {
+    ...look,
+    files: [...look.files, ...files.map(([name, json]) => [name, `${JSON.stringify(json)}\n`] as const)],
+  };
 }
 
 async function ask(

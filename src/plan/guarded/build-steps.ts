@@ -4,6 +4,7 @@ import {
   type FleetHost,
   groupBy,
   isNetworkTool,
+  isSameValue,
   ok,
   type Result,
 } from "#model/index.js";
@@ -82,7 +83,15 @@ function buildHostSteps(change: NamedChange): Result<readonly GuardedStep[], Obs
     const { files, activations, checks } = step.value;
     if (files.length + activations.length + checks.length > 0) steps.push(step.value);
   }
-  return ok(steps);
+  // A check is for what its change file does, so it does not run if nothing is left of that.
+  const hasWork = steps.some(({ files, activations }) => files.length + activations.length > 0);
+  return ok(!hasWork && isDone(change) ? [] : steps);
+}
+
+/** Whether the hosts, the devices and the clusters are as the change wants them already. */
+function isDone(change: NamedChange): boolean {
+  const { before, after, names } = change;
+  return findChangedFiles(change).length + names.steps.length === 0 && isSameValue(before.fleet, after.fleet);
 }
 
 /** The steps of the hosts whose firewalld must allow both the old and the new traffic during the change. */

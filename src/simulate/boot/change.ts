@@ -37,6 +37,8 @@ export interface ChangeDetails {
   readonly requested: ReadonlyMap<HostId, RequestedWork>;
   /** Guarded work is asked for, even if none is left in `requested`. No other files are then looked for. */
   readonly isWorkRequested: boolean;
+  /** The nodes that a change file does not reach, although it addresses a group that they belong to. */
+  readonly missedNodes: readonly UnlistedNode[];
   /** The files that a change file edits. Unlike those edited by hand, the operator may not think of deploying them. */
   readonly editedFiles: readonly string[];
   /** The subnets that a change file moves. */
@@ -53,6 +55,14 @@ export interface ChangeDetails {
   readonly remarks: readonly string[];
   /** What was assumed in reading the target. */
   readonly caveats: readonly string[];
+}
+
+/** A node of a cluster that the fleet file does not list as one. */
+interface UnlistedNode {
+  readonly name: string;
+  readonly cluster: string;
+  /** The selector that misses it, as a change file spells it. */
+  readonly group: string;
 }
 
 /** What a host's firewalld allows during a change: what it does now, and what the target adds. */
@@ -85,6 +95,7 @@ export const NO_DETAILS: ChangeDetails = {
   editsRules: false,
   requested: new Map(),
   isWorkRequested: false,
+  missedNodes: [],
   editedFiles: [],
   renumbered: [],
   editedPodNetworks: [],
