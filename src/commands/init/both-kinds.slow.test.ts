@@ -106,6 +106,28 @@ async function workingFleet(hosts = "[a]") {
 const NIXOS_A = { hostname: "a", address: "10.0.0.11", os: "nixos" };
 
 describe("A run over SSH", () => {
+  it.each([
+    ["init", "device-10-0-0-12", "db"],
+    ["the operator", "store", "store"],
+  ])("logs in to a device that %s has named", async (_, name, expected) => {
+    const hosts = ["a", "db"].map((hostname, index) => {
+      const address = `10.0.0.1${index + 1}`;
+      return { hostname, address, os: "ubuntu", files: { "/etc/netplan/50-lan.yaml": netplan(address) } };
+    });
+    overSsh(hosts.slice(0, 1), ["10.0.0.12"]);
+    const own = buildHost("db", { links: { eth0: {} } }, 1).links.find((link) => link.name === "eth0")?.mac;
+    const invariant = `invariants: [{ flow: { from: a, to: ${name} }, expect: delivered, why: backups }]\n`;
+    writeFiles(folder, { "pointsman.yaml": fleetText().replaceAll("device-10-0-0-12", name) + invariant });
+    for (const path of ["pointsman.yaml", ".pointsman-found.json"])
+      writeFiles(folder, {
+        [path]: readFileSync(join(folder, path), "utf8").replaceAll("02:aa:00:00:00:02", `${own}`),
+      });
+    overSsh(hosts);
+    const { hosts: listed, invariants, wiring } = await workingFleet(`[${expected}]`);
+    expect(wiring).toEqual([["a", expected, "gateway"].sort()]);
+    expect([listed[expected].device, invariants[0].flow.to]).toEqual([undefined, expected]);
+  });
+
   it("takes a NixOS host's system from the flake in the working directory, and copies no modules", async () => {
     writeFiles(folder, { "flake.nix": FLAKE });
     overSsh([{ ...NIXOS_A, files: { "/etc/nixos/configuration.nix": "{ }\n" } }]);

@@ -34,6 +34,8 @@ export interface NamedFleet {
   /** The files that `collect` stores for each host, by its name in the fleet. */
   readonly states: ReadonlyMap<HostId, ReadonlyMap<string, string>>;
   readonly own?: OwnHosts;
+  /** The new names of former devices, by the names that the fleet file still has. */
+  readonly renamed?: ReadonlyMap<string, string>;
 }
 
 /** Gives the machines and their neighbours the names that they have, or get, in the fleet file. */
@@ -51,7 +53,7 @@ export function nameAll(
     nodes.flatMap(({ name, addresses }) => (addresses.some((ip) => ips.includes(ip)) ? [name] : []));
   const own = findOwnHosts(machines.some(({ survey }) => survey.os === "nixos"));
   const described = findDescribed(machines, strangers, own);
-  const ids = chooseNames(
+  const { ids, renamed } = chooseNames(
     [
       ...hosts.map(({ state, survey, destination, macs }, index) => ({
         names: [
@@ -97,6 +99,7 @@ export function nameAll(
     fleet: withOperator(found, devices, logins.isHere),
     states: new Map(hosts.map(({ files }, index) => [idAt(index), files])),
     own,
+    renamed,
   };
 }
 

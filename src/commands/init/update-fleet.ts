@@ -69,8 +69,9 @@ export interface UpdatedFleet {
 
 /** Removes the hosts that are gone, then merges the findings into what is left. Fails rather than make the file invalid. */
 export function updateFleet(request: UpdateRequest): Result<UpdatedFleet, Failure> {
-  const { folder, file: old, last, remove: asked } = request;
+  const { folder, last, remove: asked } = request;
   const path = join(folder, FLEET_FILE);
+  const old = withNewNames(request.file, request.found.renamed ?? new Map());
   const removed = removeHosts({
     text: old.text ?? "",
     known: old.known,
@@ -124,6 +125,14 @@ export function updateFleet(request: UpdateRequest): Result<UpdatedFleet, Failur
       problems,
     },
   });
+}
+
+/** Replaces names everywhere, as the operator would. The merge then knows these hosts by their MAC addresses. */
+function withNewNames(file: FleetFile, renamed: ReadonlyMap<string, string>): FleetFile {
+  if (file.text === null || renamed.size === 0) return file;
+  const text = file.text.replaceAll(/[\w-]+/g, (word) => renamed.get(word) ?? word);
+  const opened = openFleetFile(text);
+  return opened.ok ? { ...opened.value, text } : file;
 }
 
 /** A removed host that still answers stays in the findings, so that later runs take its absence from the file for an edit. */

@@ -10,11 +10,18 @@ export interface Nameable {
   readonly isDevice: boolean;
 }
 
+/** The names of hosts and devices, in their order. */
+interface ChosenNames {
+  readonly ids: readonly HostId[];
+  readonly renamed: ReadonlyMap<string, string>;
+}
+
 /**
  * Names hosts and devices in order. Each gets the fleet file's name for the owner of one of its MAC addresses, or for a device that was
- * listed only by its address, or else the first unused name that is valid in a fleet file. Domains are stripped.
+ * listed only by its address, or else the first unused name that is valid in a fleet file. Domains are stripped. A device that was named
+ * after its address for want of a login gets a real name with its first login; `renamed` has those by their old names.
  */
-export function chooseNames(all: readonly Nameable[], known: KnownFleet): readonly HostId[] {
+export function chooseNames(all: readonly Nameable[], known: KnownFleet): ChosenNames {
   const taken = new Set<string>();
   const kept = all.map(({ macs, ip, isDevice }) => {
     const free = known.hosts.filter(({ name }) => !taken.has(name));
@@ -26,11 +33,29 @@ export function chooseNames(all: readonly Nameable[], known: KnownFleet): readon
     if (host !== undefined) taken.add(host.name);
     return host?.name ?? null;
   });
-  return all.map((one, index) => {
-    const name = kept[index] ?? firstFree(one, taken);
+  const renamed = new Map<string, string>();
+  const ids = all.map((one, index) => {
+    const old = kept[index] ?? null;
+    const real = old === null ? undefined : findRealName(one, old, known, taken);
+    if (old !== null && real !== undefined) renamed.set(old, real);
+    const name = real ?? old ?? firstFree(one, taken);
     taken.add(name);
     return hostId(name);
   });
+  return { ids, renamed };
+}
+
+function findRealName(
+  one: Nameable,
+  old: string,
+  known: KnownFleet,
+  taken: ReadonlySet<string>,
+): string | undefined {
+  const wasDevice = known.hosts.some(({ name, isDevice }) => name === old && isDevice);
+  if (one.isDevice || !wasDevice || !/^device(?:-\d+){4}$/.test(old)) return undefined;
+  return one.names
+    .flatMap((name) => plainName(name) ?? [])
+    .find((name) => !taken.has(name) && !known.hosts.some((host) => host.name === name));
 }
 
 function firstFree({ names, ip, isDevice }: Nameable, taken: ReadonlySet<string>): string {

@@ -43,7 +43,7 @@ describe("The names of a fleet", () => {
       one([""], true),
       one([], true),
     ];
-    expect(chooseNames(all, readKnownFleet({}))).toEqual([
+    expect(chooseNames(all, readKnownFleet({})).ids).toEqual([
       "node-1",
       "node-1-2",
       "host-10-0-0-5",
@@ -55,7 +55,7 @@ describe("The names of a fleet", () => {
   it("are those that the operator has given to the same NICs", () => {
     const known = readKnownFleet({ hosts: { rack: { macs: { eth0: "02:00:00:00:00:01" } } } });
     const mac = known.hosts[0]?.macs ?? [];
-    expect(chooseNames([one(["rack"]), { ...one(["node-1"]), macs: mac }], known)).toEqual([
+    expect(chooseNames([one(["rack"]), { ...one(["node-1"]), macs: mac }], known).ids).toEqual([
       "rack-2",
       "rack",
     ]);
