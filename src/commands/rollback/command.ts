@@ -2,7 +2,12 @@ import type { Command } from "commander";
 import { type CommandContext, gather, usageFailure } from "#output/terminal/index.js";
 import { addContinueOptions, type ContinueOptions, continueRun } from "../resume/command.js";
 import { consentToRollback } from "./consent.js";
+import { printUndo } from "./print-undo.js";
 import { rollback } from "./rollback.js";
+
+interface RollbackOptions extends ContinueOptions {
+  readonly asChange?: true;
+}
 
 /** Adds the `rollback` command. */
 export function registerRollback(program: Command, context: CommandContext): void {
@@ -19,9 +24,10 @@ export function registerRollback(program: Command, context: CommandContext): voi
       gather,
     )
     .option("--force", "roll back without a timer, even if that harms what has come to depend on the run")
+    .option("--as-change", "change nothing, and print a change file that undoes the run")
     .option("-y, --yes", "do not ask for confirmation");
-  addContinueOptions(command).action((run: string | undefined, options: ContinueOptions) =>
-    runRollback(run, options, context),
+  addContinueOptions(command).action((run: string | undefined, options: RollbackOptions) =>
+    options.asChange === true ? printUndo(run, options, context) : runRollback(run, options, context),
   );
 }
 

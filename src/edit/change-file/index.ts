@@ -10,6 +10,7 @@ export { editFleet } from "./edit.js";
 export type { HostRefusal } from "./edit-hosts.js";
 export type { EditedFleet, EditResult, FileEdit } from "./edit-result.js";
 export type { FileInPlace, SourceFile, SourceFiles } from "./granting.js";
+export { invertPlan } from "./invert-plan.js";
 export type { ConfigurationEdit } from "./listed-edits.js";
 export { findFormerNodes, type ListedNodes } from "./listed-nodes.js";
 export { matchHosts } from "./select-hosts.js";

@@ -43,8 +43,8 @@ export const messages = {
     `${later.length === 1 ? `The later run ${later[0]} has` : `${later.length} later runs have`} changed the same settings or files on ${fewQuoted(hosts)}.`,
   laterRunsHint: (later: readonly string[], run: string): string =>
     later.length === 1
-      ? `Run \`pointsman rollback ${later[0]}\` first, then \`pointsman rollback ${run}\`. To keep the later run, plan the old settings as a new change.`
-      : `To keep the later changes, plan the old settings as a new change. Otherwise give these runs to \`pointsman rollback\`, in this order: ${[...later, run].join(", ")}. \`pointsman status --list\` shows what each has changed.`,
+      ? `Run \`pointsman rollback ${later[0]}\` first, then \`pointsman rollback ${run}\`. To keep the later run, apply the change file that \`pointsman rollback ${run} --as-change\` prints.`
+      : `To keep the later changes, apply the change file that \`pointsman rollback ${run} --as-change\` prints. Otherwise give these runs to \`pointsman rollback\`, in this order: ${[...later, run].join(", ")}. \`pointsman status --list\` shows what each has changed.`,
   objections: (objections: readonly string[]): string =>
     `The rollback would do harm. ${objections.join(" ")}`,
   rollbackDeclined: (): string => "The rollback was not confirmed.",
