@@ -20,7 +20,10 @@ const FOLDERS = {
   model: { to: [], why: "The words of the product know no packet, no file and no host that is reached." },
   formats: { to: ["model"], why: "A dialect says what a file means; others judge what follows from it." },
   simulate: { to: ["model", "formats"], why: "A network follows from texts that somebody else has opened." },
-  checks: { to: ["model", "simulate/dataplane"], why: "A check reads a snapshot, wherever it came from." },
+  checks: {
+    to: ["model", "simulate/dataplane", "simulate/live"],
+    why: "A check reads a snapshot, wherever it came from.",
+  },
   plan: { to: ["model", "formats", "simulate", "checks"], why: "A plan follows from two networks alone." },
   edit: {
     to: ["model", "formats", "simulate", "checks", "plan"],
@@ -86,7 +89,7 @@ const PACKAGES = {
   yaml: ["formats", "hosts/discover", "plan/review", "output/results"],
   zod: ["formats", "plan/file", "monitor/watch", "workspace", "apply", "output", "commands"],
   "get-east-asian-width": ["model/text"],
-  diff: ["output/results", "apply/prepare"],
+  diff: ["output/results", "formats/editing"],
   commander: ["output/terminal", "commands"],
 };
 

@@ -7,7 +7,7 @@ import type { KeyEntry, Topic } from "./topic.js";
  * exists but cannot be read as what it should be; `refused`: it was read, and a check or proof rejects it; `altered`: a plan file is
  * damaged, or no longer matches what it was made for; `locked`: another run has the fleet.
  */
-export type FailureKind = "usage" | "unreadable" | "refused" | "altered" | "locked";
+export type FailureKind = "usage" | "unreadable" | "refused" | "altered" | "locked" | "unknown";
 
 /** One clear message for the operator, in parts. */
 export interface Failure {

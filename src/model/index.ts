@@ -365,6 +365,7 @@ export {
   type RouteKey,
   readdOperations,
 } from "./operation.js";
+export { type ComparedFiles, DRIFT, describeOtherFile, nameOfDrift, type OtherFile } from "./other-file.js";
 export type { Overlay, OverlayNode, OverlayTable } from "./overlay.js";
 export { leasedPart, withoutAutomatic } from "./owners/leased.js";
 export { EMPTY_PART, ownedPart, withOwnedPart, withoutPodNetwork } from "./owners/owned-part.js";

@@ -8,6 +8,7 @@ import {
   findLooseFiles,
   findMovedVips,
   findObjectChanges,
+  findStaleFiles,
   type GuardedChange,
   onlyResolvesNames,
 } from "#plan/guarded/index.js";
@@ -63,7 +64,7 @@ function rateRest(
   hasLooseFiles: boolean,
 ): UnprovedPart["rest"] | null {
   if (!hasFile(outcome)) return "unknown";
-  if (hasLooseFiles || whole.isWorkRequested) return "required";
+  if (hasLooseFiles || whole.isWorkRequested || findStaleFiles(whole, outcome).length > 0) return "required";
   if (!isBetterGuarded(whole)) return null;
   return outcome.kind === "proved" ? "optional" : "required";
 }

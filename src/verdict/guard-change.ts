@@ -17,6 +17,7 @@ import {
   buildGuardedSteps,
   buildNameSteps,
   findDnsmasqEdits,
+  findStaleFiles,
   type GuardedChange,
   type Obstacle,
   type PlannedWork,
@@ -65,6 +66,7 @@ export function guardChange(whole: SearchedChange, loose: GuardedChange["loose"]
   const change = {
     ...whole,
     loose,
+    unwritten: findStaleFiles(whole, outcome),
     dnsmasq: findDnsmasqEdits(whole, outcome),
     display: whole.request.ports.display,
     proved: part.after,

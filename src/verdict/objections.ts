@@ -3,6 +3,7 @@ import { withCopiedRules } from "#edit/firewall/index.js";
 import { HARMED_PROGRAMS, refuseHarm } from "#edit/harm/index.js";
 import { refuseUndoneAddresses, stopAtSources } from "#edit/owners/index.js";
 import { refuseUnknownNeighbours } from "#edit/pins/index.js";
+import { DRIFT } from "#model/index.js";
 import { NOT_READ } from "#model/inputs/index.js";
 import { CLOSED_PORT } from "#model/nodes/index.js";
 import {
@@ -62,6 +63,7 @@ import {
 import { hasFile } from "./request.js";
 import type { CheckedEnds, OrderedChange, ReviewedChange, SearchedChange } from "./stages.js";
 import { refuseUndoneCommits, refuseUnreadHistory } from "./undone-commits.js";
+import { refuseUndoneDrift } from "./undone-drift.js";
 
 /** The errors that the checks find in the target, and not in the start. */
 export const NEW_ERRORS: ObjectionRow<CheckedEnds> = {
@@ -101,6 +103,7 @@ export const TO_TARGET: readonly ObjectionRow<CheckedEnds>[] = [
     find: (change) => refuseForDownHosts(change, [...findMissedFiles(change.request, change).keys()]),
   },
   { name: "missed-node", leadsTo: "refused", isCheck: true, find: refuseMissedNodes },
+  { name: DRIFT, leadsTo: "refused", isCheck: true, find: refuseUndoneDrift },
   { name: "undone-commit", leadsTo: "refused", isCheck: true, find: refuseUndoneCommits },
   {
     name: "lost-nic-name",

@@ -1,5 +1,5 @@
 import type { PinKind, Scans } from "#formats/pins/index.js";
-import type { Failure, HostId, Result } from "#model/index.js";
+import type { Failure, HostId, OtherFile, Result } from "#model/index.js";
 import type { Caveat, ChangedFile, GuardedGap, GuardedStep, PlanFile } from "#plan/file/index.js";
 import type { GuardedChange } from "#plan/guarded/index.js";
 import type { BadState, PlanOutcome } from "#plan/planner/index.js";
@@ -34,6 +34,8 @@ export interface VerdictPorts {
   ) => readonly { readonly commit: string; readonly subject: string; readonly paths: readonly string[] }[];
   /** The start's commit, if a shallow clone cannot tell which commits the target lacks. */
   readonly findUnreadHistory: () => string | null;
+  /** The files that have changed on hosts and not in the target, and that the plan would replace. */
+  readonly findDrift: () => readonly OtherFile[];
   readonly display: GuardedChange["display"];
   readonly findRunbookOnly: (way: Proved & Proved["change"]) => readonly Caveat[];
   /** The same network, with locations as a plan file has them. */

@@ -254,7 +254,7 @@ describe("changeLive", () => {
       "n1.yaml": netplan("addresses: [10.0.0.11/20], routes: [{to: default, via: 10.0.0.1}]"),
     });
     expect(planLive(directory, "  - { hosts: n1, prefix: 20 }\n")).toBe(
-      "The config files already contain this change, but the hosts do not. `n1`: its config files set `10.0.0.11/20 dev e0`, but the interface has `10.0.0.11/24`.",
+      "The config files already contain this change, but the hosts do not. `n1`: its config files set the address `10.0.0.11/20 dev e0`, but that is not active.",
     );
   });
 

@@ -1,6 +1,7 @@
 import {
   err,
   type Failure,
+  type Host,
   type HostConfiguration,
   type Issue,
   isSameValue,
@@ -14,6 +15,7 @@ import {
 import { followSessions } from "#model/pools/index.js";
 import { fewQuoted } from "#model/text/index.js";
 import { findChangedFiles } from "#plan/file/index.js";
+import { placeLooseFiles } from "#plan/guarded/index.js";
 import { renderLine } from "#plan/steps/index.js";
 import {
   assume,
@@ -35,18 +37,19 @@ import {
   withoutMovedVips,
 } from "#simulate/boot/index.js";
 import {
+  type BootedFiles,
+  type Conflict,
   carryOver,
   carrySysctls,
   claimStated,
   fillAttributes,
   fillIpv6,
-  findUnheld,
   findUnloaded,
+  listMismatches,
   notePodMtus,
-  type UnloadedSetting,
   withoutPods,
 } from "#simulate/live/index.js";
-import { startFromHeldFiles } from "./left-behind.js";
+import { listHeldFiles, withMissedFiles } from "./held-files.js";
 import { say } from "./messages.js";
 import { withBalancers } from "./open-balancers.js";
 import { openSnapshot } from "./open-network.js";
@@ -62,7 +65,7 @@ export function changeLive(
   collected = openSnapshot(directory),
 ): Result<OpenedChange, Failure> {
   if (!collected.ok) return collected;
-  const held = startFromHeldFiles(
+  const held = withMissedFiles(
     directory,
     setHostsAside(whole, findDownHosts(whole.before, collected.value.snapshot)),
   );
@@ -116,9 +119,11 @@ function carryChange(
   if (conflicts.length > 0) return err(say.notAsItsFiles(conflicts));
   if (cutOff.length > 0) return err(say.cutsOff(cutOff));
   const isSaid = [...hosts].every(([id, host]) => host === snapshot.hosts.get(id));
-  const isIdle = isSaid && !files.isWorkRequested && !files.isLoad;
-  const unheld = isIdle && findChangedFiles(files).length === 0 ? findUnheld(snapshot, booted.whole) : [];
-  if (unheld.length > 0) return err(say.saidAndNotHeld(unheld, directory));
+  const unheld =
+    isSaid && isIdle(files)
+      ? compareHosts(snapshot.hosts, { ...before, snapshot: booted.whole }, findMismatch)
+      : [];
+  if (unheld.length > 0) return err(say.saidAndNotHeld(unheld));
   const state = {
     hosts: carrySysctls(
       followSessions(snapshot.hosts, hosts, fleet?.clusters ?? []),
@@ -139,31 +144,46 @@ function carryChange(
   const issues = [...changed.issues, ...lost];
   const told = fleet === null ? snapshot : tellOwners(snapshot, fleet.clusters, servicesOf(fleet));
   const withPods = notePodMtus(snapshot, collected.snapshot, told);
-  const unloaded = listUnloaded(snapshot.hosts, before, booted.snapshot);
+  const unloaded = compareHosts(snapshot.hosts, { ...before, snapshot: booted.snapshot }, findUnloaded);
   const start = { directory, ...joined, snapshot: withPods, assumptions };
   return ok({
     ...files,
     before: start,
     after: { ...changed, issues },
     liveStart: directory,
+    heldPaths: fleet === null ? [] : listHeldFiles(directory, fleet).map(({ path }) => path),
     unloaded: {
       before: unloaded,
-      after: unloaded.length === 0 ? [] : listUnloaded(hosts, after, target.snapshot),
+      after:
+        unloaded.length === 0
+          ? []
+          : compareHosts(hosts, { ...after, snapshot: target.snapshot }, findUnloaded),
     },
     caveats: [...files.caveats, ...warnOfUnread(changed, start)],
   });
 }
 
-function listUnloaded(
+/** Whether a change writes no file and runs no command, not even in a guarded step. */
+export function isIdle(files: OpenedChange): boolean {
+  if (files.isWorkRequested || files.isLoad) return false;
+  return findChangedFiles(files).length === 0 && placeLooseFiles(files, "edited").size === 0;
+}
+
+/** Compares each live host with a boot of its files. */
+function compareHosts<Found>(
   hosts: Snapshot["hosts"],
-  { configurations }: Network,
-  files: Snapshot,
-): readonly UnloadedSetting[] {
+  { configurations, snapshot }: Network,
+  compare: (live: Host, files: BootedFiles) => readonly Found[],
+): readonly Found[] {
   return [...configurations].flatMap(([id, configuration]) => {
-    const live = hosts.get(id);
-    const booted = files.hosts.get(id);
-    return live === undefined || booted === undefined ? [] : findUnloaded(live, { configuration, booted });
+    const [live, booted] = [hosts.get(id), snapshot.hosts.get(id)];
+    return live === undefined || booted === undefined ? [] : compare(live, { configuration, booted });
   });
+}
+
+function findMismatch(host: Host, files: BootedFiles): readonly Conflict[] {
+  const reasons = listMismatches(host, files);
+  return reasons.length === 0 ? [] : [{ host: host.id, reasons }];
 }
 
 /** The proof starts from the live state, but the changed host is rebuilt from all its modules. */
@@ -179,16 +199,16 @@ function warnOfUnread(after: Network, { issues, configurations }: Network): read
   return [caveat];
 }
 
-type BootedFiles = Omit<SeededNetwork, "issues">;
+type BootedFleet = Omit<SeededNetwork, "issues">;
 
 /** Both boots have IPv6 or neither: the kernel's own must not look like a difference. */
-function bootEnds(live: Snapshot, { before, after }: NetworkEnds): readonly [BootedFiles, BootedFiles] {
+function bootEnds(live: Snapshot, { before, after }: NetworkEnds): readonly [BootedFleet, BootedFleet] {
   const hasIpv6 =
     [before, after].some(({ snapshot }) => [...snapshot.hosts.values()].some(({ ipv6 }) => ipv6)) ||
     [...after.configurations].some(
       ([id, next]) => !isSameValue(listIpv6Steps(next), listIpv6Steps(before.configurations.get(id) ?? next)),
     );
-  const boot = ({ fleet, configurations, snapshot }: Network): BootedFiles =>
+  const boot = ({ fleet, configurations, snapshot }: Network): BootedFleet =>
     fleet === null
       ? { snapshot, whole: snapshot, failedOverlay: [] }
       : deriveSeeded(live, { fleet, configurations }, before.configurations, hasIpv6 || undefined);
@@ -202,7 +222,7 @@ function listIpv6Steps({ steps }: HostConfiguration): readonly unknown[] {
 }
 
 /** An existing pod network does not show whether it would be recreated after the change. */
-function newlyFailed(now: BootedFiles, target: BootedFiles): readonly Issue[] {
+function newlyFailed(now: BootedFleet, target: BootedFleet): readonly Issue[] {
   const known = new Set(now.failedOverlay.map(({ message }) => message));
   return target.failedOverlay.filter(({ message }) => !known.has(message));
 }

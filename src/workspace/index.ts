@@ -9,20 +9,25 @@
 export {
   type AppliedFiles,
   appliedSchema,
+  digestOfText,
   findUnsynced,
-  inheritUnsynced,
+  type HeldFile,
+  inheritApplied,
   maskedDigest,
+  maskedText,
   readAppliedFiles,
   renderAppliedFiles,
 } from "./applied-files.js";
 export { findChangeFiles } from "./change-files.js";
-export { changeLive } from "./change-live.js";
+export { changeLive, isIdle } from "./change-live.js";
+export { type ComparedFile, compareHeldFiles, SHARED_FINDINGS } from "./compare-files.js";
 export { COPIED_FILE, copiedSchema } from "./copied-files.js";
 export { type FoundSource, findSource, type SourceSearch } from "./find-source.js";
 export { FLEET_FILE, findWorkingState, listSnapshots, newSnapshotFolder } from "./find-working-state.js";
 export { type FolderTreeOptions, MAX_SNAPSHOT_BYTES, openFolderTree, readNamedFile } from "./folder-tree.js";
 export { askGit } from "./git-command.js";
 export { readGuardedTexts } from "./guarded-texts.js";
+export { listHeldFiles } from "./held-files.js";
 export { holdHosts } from "./hold-hosts.js";
 export { leaveOut } from "./leave-out.js";
 export { findChangeOfPlan, listConfigFiles, listSnapshotFiles, listSourceFiles } from "./list-inputs.js";
@@ -50,7 +55,7 @@ export { withQuorums } from "./open-quorums.js";
 export { openScans } from "./open-scans.js";
 export { readPackageVersion } from "./package-version.js";
 export { readOldTexts, readPlannedTexts, readStartText } from "./planned-texts.js";
-export { isChangeFile, openPlannedTree, type PlannedTree } from "./planned-tree.js";
+export { isChangeFile, openPlannedTree, type PlannedTree, startOf } from "./planned-tree.js";
 export { ARP_FILE, readArpAnswers } from "./read-arp-answers.js";
 export { MEASURED_FILE } from "./read-measured.js";
 export { type NixUse, readConfigurations } from "./read-nixos-file.js";

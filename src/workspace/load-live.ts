@@ -1,19 +1,23 @@
 import { err, type Failure, type HostId, ok, type Result } from "#model/index.js";
 import { renderLine } from "#plan/steps/index.js";
-import { changeBetween, type OpenedChange } from "#simulate/boot/index.js";
+import type { OpenedChange } from "#simulate/boot/index.js";
 import { carryOut } from "#simulate/live/index.js";
 import { changeLive } from "./change-live.js";
 import { say } from "./messages.js";
 
-/** The change that loads what the config files of these hosts set beyond their live state. The files stay as they are. */
+/**
+ * The change that loads what the config files of hosts set beyond their live state. The files stay as they are. Without `named`, these
+ * are all hosts that lack something, and the plan objects to each setting, since the operator has not asked for it.
+ */
 export function loadLive(
   directory: string,
-  { before: files, down }: Pick<OpenedChange, "before" | "down">,
-  ids: readonly HostId[],
+  files: OpenedChange,
+  named?: readonly HostId[],
 ): Result<OpenedChange, Failure> {
-  const same = changeLive(directory, { ...changeBetween(files, files), down, isLoad: true });
+  const same = changeLive(directory, { ...files, isLoad: true });
   if (!same.ok) return same;
   const { after, unloaded } = same.value;
+  const ids = named ?? [...new Set(unloaded.before.map(({ host }) => host))];
   const loaded = unloaded.before.filter(({ host }) => ids.includes(host));
   const lease = loaded.find(({ operations }) => operations.length === 0);
   if (lease !== undefined) return err(say.leaseNotLoadable(lease));
@@ -35,5 +39,6 @@ export function loadLive(
     after: { ...after, snapshot: { ...after.snapshot, hosts } },
     unloaded: { ...unloaded, after: left },
     loaded,
+    isLoad: named !== undefined,
   });
 }

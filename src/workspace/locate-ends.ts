@@ -7,7 +7,10 @@ import type { PlannedTree } from "./planned-tree.js";
 import { pathOnDisk } from "./stored-path.js";
 import { findCommit } from "./tree-reference.js";
 
-type NamedEnds = Pick<PlanFile, "from" | "to" | "commits" | "files" | "fleetFile" | "readWith" | "down">;
+type NamedEnds = Pick<
+  PlanFile,
+  "from" | "to" | "commits" | "files" | "fleetFile" | "readWith" | "down" | "snapshot"
+>;
 
 /**
  * Locates the start and target of a plan on this machine. Their names are relative to the fleet file: the given one, else the author's.
@@ -30,6 +33,7 @@ export function locateEnds(plan: NamedEnds, given: string | null, { isAnywhere =
     fleetFile,
     from: locate("from"),
     to: locate("to"),
+    ...(plan.snapshot !== undefined && { held: placeBeside(fleetFile, plan.snapshot) }),
     ...(plan.readWith?.noNix && { nix: "never" }),
     ...(leaveOut.length > 0 && { leaveOut }),
   };

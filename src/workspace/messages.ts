@@ -140,11 +140,11 @@ export const say = {
       conflicts,
       "Move or stop any guests, and add anything else to the host's config files. Then collect and plan again.",
     ),
-  saidAndNotHeld: (conflicts: readonly Conflict[], directory: string): Failure =>
+  saidAndNotHeld: (conflicts: readonly Conflict[]): Failure =>
     conflicting(
       "The config files already contain this change, but the hosts do not.",
       conflicts,
-      `If the hosts run the config of the last commit, use \`pointsman plan --fleet pointsman.yaml --snapshot ${directory} --from git:HEAD --to .\`. If they have these files but never loaded them, use \`pointsman plan --load HOST\`. Otherwise fix the drift first, and collect again.`,
+      "To make the hosts match the checkout, run `pointsman apply` without arguments. If a host has something that no file states, add that to its files.",
     ),
   notLoadable: (conflicts: readonly Conflict[]): Failure =>
     conflicting(

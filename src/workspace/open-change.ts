@@ -13,6 +13,7 @@ import {
 } from "#model/index.js";
 import { readCopiedFiles } from "./copied-files.js";
 import { readingOnce, readNamedFile } from "./folder-tree.js";
+import { withHeldFiles } from "./held-files.js";
 import { findLeftOut } from "./leave-out.js";
 import { readListedNodes } from "./listed-nodes.js";
 import { loadFleet } from "./load-fleet.js";
@@ -75,7 +76,16 @@ export function openEdits(
   if (!leftOut.ok) return leftOut;
   const tree = openTree(from.file, from.tree);
   if (!tree.ok) return tree;
-  const files = from.standIn?.texts ? overlayTree(tree.value, from.standIn.texts) : tree.value;
+  const { fleet } = loaded.value;
+  const start = withHeldFiles({
+    fleetFile: from.file,
+    fleet,
+    tree: tree.value,
+    snapshot: from.held,
+    isEdited: true,
+  });
+  if (!start.ok) return start;
+  const files = from.standIn?.texts ? overlayTree(start.value.tree, from.standIn.texts) : start.value.tree;
   const placeInTree = placesInTree(from.file, from.tree);
   const edited = attempt(() =>
     editFleet({
@@ -86,7 +96,7 @@ export function openEdits(
       read: buildFileReader(from.nix),
       formats: CONFIG_FORMATS,
       placeOf: (source) => (source.file === change ? source : placeInTree(source)),
-      loaded: withStatePorts(loaded.value, live ?? from.state),
+      loaded: withStatePorts({ ...loaded.value, fleet: start.value.fleet }, live ?? from.state),
       tree: readingOnce(files),
       readManifests: () => openManifestFiles(files, loaded.value.fleet).texts,
       readBalancers: (network) =>

@@ -10,6 +10,7 @@ import {
 import { joinLive, type LoadedFleet, type Network, networkOf, wholeNetwork } from "#simulate/boot/index.js";
 import { findUnsynced } from "./applied-files.js";
 import { readingOnce } from "./folder-tree.js";
+import { withHeldFiles } from "./held-files.js";
 import { loadFleet, loadFleetOfTree } from "./load-fleet.js";
 import { loadSnapshot } from "./load-snapshot.js";
 import { say } from "./messages.js";
@@ -40,6 +41,8 @@ export interface FleetSource {
   readonly nix?: NixUse;
   /** The live state: its ports determine which link a file means by a MAC address or a pattern. */
   readonly state?: Snapshot;
+  /** @internal A snapshot directory. Where it knows that a host has another version of a file, that version is read. */
+  readonly held?: string | undefined;
   /** @internal */
   readonly standIn?: StandIn | undefined;
 }
@@ -131,15 +134,23 @@ function openFleet(
   source: FleetSource,
   texts: FileTexts = source.standIn?.texts ?? new Map(),
 ): Result<Network, Failure> {
-  const { file, tree: reference = null, nix, state } = source;
+  const { file, tree: reference = null, nix, state, held } = source;
   const loaded = loadFleetOf(source);
   if (!loaded.ok) return loaded;
-  const tree = openTree(file, reference);
-  if (!tree.ok) return tree;
-  const files = texts.size === 0 ? tree.value : overlayTree(tree.value, texts);
-  const network = networkOf(withStatePorts(loaded.value, state), readingOnce(files), {
+  const opened = openTree(file, reference);
+  if (!opened.ok) return opened;
+  const start = withHeldFiles({
+    fleetFile: file,
+    fleet: loaded.value.fleet,
+    tree: opened.value,
+    snapshot: held,
+  });
+  if (!start.ok) return start;
+  const { fleet, tree } = start.value;
+  const files = texts.size === 0 ? tree : overlayTree(tree, texts);
+  const network = networkOf(withStatePorts({ ...loaded.value, fleet }, state), readingOnce(files), {
     read: buildFileReader(nix),
     placeOf: placesInTree(file, reference),
   });
-  return network.ok ? network : err(nameTrees(network.error, source, loaded.value.fleet));
+  return network.ok ? network : err(nameTrees(network.error, source, fleet));
 }

@@ -9,6 +9,8 @@ import {
   type Snapshot,
 } from "#model/index.js";
 import { type ChangedFile, lastingStepsOf, type PlanFile, type PlannedText } from "#plan/file/index.js";
+import { withHeldFiles } from "./held-files.js";
+import { loadFleet } from "./load-fleet.js";
 import { locateEnds } from "./locate-ends.js";
 import { isChangeFile, openPlannedTree, type PlannedTree } from "./planned-tree.js";
 import { openTree } from "./tree-reference.js";
@@ -69,7 +71,14 @@ function openStarts(plan: PlanFile, planned: PlannedTree): readonly Configuratio
   // The working tree plays no part in a target that is a revision, or edits to one: local edits would be overwritten.
   const isApart = plan.to.startsWith("git:") || isChangeFile(planned);
   const working = plan.from.startsWith("git:") && isApart ? open(null) : [];
-  return [...(atCommit.length > 0 ? atCommit : open(planned.from)), ...working];
+  const named = atCommit.length > 0 ? atCommit : open(planned.from);
+  return [...named.map((tree) => asHeld(tree, planned)), ...working];
+}
+
+function asHeld(tree: ConfigurationTree, { fleetFile, held: snapshot }: PlannedTree): ConfigurationTree {
+  const loaded = snapshot === undefined ? null : loadFleet(fleetFile);
+  const start = loaded?.ok ? withHeldFiles({ fleetFile, fleet: loaded.value.fleet, tree, snapshot }) : null;
+  return start?.ok ? start.value.tree : tree;
 }
 
 function maskTexts(texts: PlannedText): PlannedText {

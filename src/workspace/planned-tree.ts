@@ -12,6 +12,7 @@ import {
 } from "#model/index.js";
 import { say } from "./messages.js";
 import { openEdits } from "./open-change.js";
+import type { FleetSource } from "./open-network.js";
 import type { NixUse } from "./read-nixos-file.js";
 import { openTree, placeOfTree } from "./tree-reference.js";
 
@@ -23,6 +24,8 @@ export interface PlannedTree {
   readonly nix?: NixUse;
   /** The hosts as the plan has them at its start. */
   readonly start?: Snapshot | undefined;
+  /** Its snapshot directory, which has the hosts' own versions of the files of its start. */
+  readonly held?: string;
   /** The hosts that the plan leaves out of its change. */
   readonly leaveOut?: readonly string[];
 }
@@ -33,9 +36,14 @@ export function isChangeFile({ fleetFile, to }: Pick<PlannedTree, "fleetFile" | 
   return statSync(placeOfTree(fleetFile, to), { throwIfNoEntry: false })?.isFile() === true;
 }
 
+/** The files that a plan starts from. */
+export function startOf({ fleetFile, from, nix = "auto", held }: PlannedTree): FleetSource {
+  return { kind: "fleet", file: fleetFile, tree: from, nix, held };
+}
+
 /** The target files of a plan: a file tree, or the recomputed edits of a change file. */
 export function openPlannedTree(planned: PlannedTree): Result<ConfigurationTree, Failure> {
-  const { fleetFile, from, to, start, leaveOut, nix = "auto" } = planned;
+  const { fleetFile, to, start, leaveOut } = planned;
   if (!isChangeFile(planned)) {
     const tree = openTree(fleetFile, to);
     return tree.ok || !/\.ya?ml$/.test(to) ? tree : err(say.noPlannedChange(to));
@@ -44,7 +52,7 @@ export function openPlannedTree(planned: PlannedTree): Result<ConfigurationTree,
   const live = start === undefined ? {} : { live: start };
   const edited = openEdits({
     isPlanned: true,
-    from: { kind: "fleet", file: fleetFile, tree: from, nix },
+    from: startOf(planned),
     change,
     leaveOut,
     ...live,

@@ -111,7 +111,7 @@ describe("Advice", () => {
     ["lab upp", "no command upp"],
     ["collect --refresh", "no option --refresh"],
     ["apply --persist always", "no --persist always"],
-    ["plan --refresh --snapshot DIR", "--refresh excludes snapshot"],
+    ["plan --measure --snapshot DIR", "--measure excludes snapshot"],
   ])("would be caught if it said `pointsman %s`", (line, mistake) => {
     expect(listCommandLines(`Run \`pointsman ${line}\`.`).flatMap(findMistakes)).toEqual([mistake]);
   });

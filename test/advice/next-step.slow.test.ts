@@ -137,7 +137,7 @@ it.each([
 
 describe("`apply` without a saved plan", () => {
   it.each([
-    ["--yes", 64, "There is nothing to apply"],
+    ["--verbose", 64, "no terminal"],
     ["--change change.yaml", 64, "no terminal"],
     ["plan.json --strict --yes", 64, "`--strict` cannot be used with a saved plan"],
     ["--change change.yaml --yes --digest sha256:0", 64, "only with a saved plan"],

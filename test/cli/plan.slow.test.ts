@@ -180,7 +180,7 @@ describe("pointsman plan", () => {
     [["--fleet", "pointsman.yaml", "--from", "before"], "The desired state is missing"],
     [["--snapshot", "a"], "Cannot plan with `--snapshot`."],
     [["--snapshot", "a", "--to", "b"], "Add `--fleet pointsman.yaml`"],
-    [[], "not in a git repository"],
+    [[], "is in no commit"],
   ])("asks for both ends: %j", async (args, message) => {
     const { code, stderr } = await runHere(folder, ["plan", ...args]);
     expect(code).toBe(64);

@@ -5,7 +5,7 @@ import { describe, expect, it, onTestFinished } from "vitest";
 import { renderSnapshot } from "#formats/iproute2/index.js";
 import { sha256Of } from "#model/index.js";
 import { addOutputFiles, orFail } from "#output/terminal/index.js";
-import { findWorkingState, inheritUnsynced, openNetwork } from "#workspace/index.js";
+import { findWorkingState, inheritApplied, openNetwork, renderAppliedFiles } from "#workspace/index.js";
 import { makeScratch } from "../run/incident-plan.js";
 import { runHere } from "./in-process.js";
 import { writeFiles } from "./snapshot-files.js";
@@ -64,21 +64,20 @@ describe("`plan` without options", () => {
     expect(await run("prove", "plan.json", "--fleet", "pointsman.yaml")).toMatchObject({ code: 0 });
   });
 
-  it.each([
-    [":", "not in a git repository"],
-    ["git init -q", "no commit yet"],
-    [`git init -q && echo site >.gitignore && ${COMMIT}`, "`pointsman.yaml` is not committed"],
-  ])("says what is missing after `%s`", async (script, cause) => {
-    expect(await checkout(script).run("plan")).toMatchObject({
-      code: 64,
-      stderr: expect.stringContaining(cause),
-    });
-  });
+  it.each([":", "git init -q", `git init -q && echo site >.gitignore && ${COMMIT}`])(
+    "has no start after `%s`, unless the hosts were read",
+    async (script) => {
+      expect(await checkout(script).run("plan")).toMatchObject({
+        code: 64,
+        stderr: expect.stringContaining("is in no commit"),
+      });
+    },
+  );
 
-  it("says if there is no snapshot, and no edit", async () => {
+  it("says that it has not read the hosts", async () => {
     const { code, stdout, stderr } = await checkout().run("plan");
     expect([code, stdout]).toEqual([0, expect.stringMatching(/^Nothing to do/)]);
-    expect(stderr).toMatch(/--refresh.*no uncommitted edits/s);
+    expect(stderr).toMatch(/only your uncommitted edits.*--refresh/s);
   });
 });
 
@@ -98,8 +97,8 @@ it("While the checkout is behind a run, `check` reads the files as the hosts hav
     stderr: expect.stringContaining("sync r1"),
   });
   write({ "a/1.yaml": NEW });
-  const { stderr } = await run("plan");
-  expect(stderr).toContain("another version of `a/1.yaml`");
+  const { stdout, stderr } = await run("plan");
+  expect(stdout).toContain("a/1.yaml");
   expect(stderr).not.toContain("sync r1");
 });
 
@@ -109,11 +108,11 @@ it("A later snapshot takes over the files that the checkout still lacks, and onl
   await collect();
   const unsynced = [{ path: "a/1.yaml", run: "r1", old: sha256Of(OLD), text: NEW }];
   write({ [`${SNAPSHOT}/applied.json`]: JSON.stringify({ digests: {}, unsynced }) });
-  await addOutputFiles(join(home, later), inheritUnsynced(fleet));
+  await addOutputFiles(join(home, later), renderAppliedFiles(inheritApplied(fleet)));
   await collect(later);
   expect((await run("check")).stderr).toMatch(/20210101T.*sync r1/s);
   write({ "a/1.yaml": NEW });
-  expect(inheritUnsynced(fleet).size).toBe(0);
+  expect(inheritApplied(fleet).unsynced).toEqual([]);
 });
 
 it("No command finds a snapshot that is still being written", async () => {

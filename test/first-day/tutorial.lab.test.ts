@@ -33,21 +33,27 @@ $ answer() { echo "$1" | pointsman lab exec demo operator -- env NO_COLOR=1 TERM
 $ echo 'version: 1\\nchanges: [${ROUTE}]' > route.yaml
 $ grep -c 10.0.0.254 hosts/node-1/${NETPLAN} # exits 1
 $ on node-1 'echo "# by hand" >> /${NETPLAN}'
-$ echo "# mine" >> hosts/node-2/${NETPLAN}
-$ pm apply --change route.yaml --yes # exits 3
-Updated 1 config file from the hosts: ...
-Error: You have edited \`hosts/node-2/${NETPLAN}\`, but the hosts do not have that edit.
-$ tail -qn 1 hosts/node-1/${NETPLAN} hosts/node-2/${NETPLAN}
-# by hand
-# mine
-$ rm hosts/node-2/${NETPLAN}
 $ answer yes 'apply --change route.yaml'
   + route  10.20.0.0/16 via 10.0.0.1
 Apply this plan? ...
 Done: run ...
-$ on node-1 'cat /${NETPLAN}' | cmp - hosts/node-1/${NETPLAN} && grep -e 10.20 -e hand hosts/node-1/${NETPLAN}
+$ on node-1 'grep -e 10.20 -e hand /${NETPLAN}'
         - to: 10.20.0.0/16
 # by hand
+$ on node-2 'sed -i s/10.20.0.0/10.21.0.0/ /${NETPLAN} && ip route del 10.20.0.0/16'
+$ pm check # exits 3
+ERROR drift (node-2)
+...
+$ pm apply --yes # exits 3
+Refused: ...
+$ pm apply --yes --accept drift:node-2:/${NETPLAN}
+  + route  10.20.0.0/16 via 10.0.0.1
+Done: run ...
+$ on node-2 'cat /${NETPLAN}' | cmp - hosts/node-2/${NETPLAN}
+$ on node-3 'echo "10.0.0.9 nas" >> /etc/hosts'
+$ pm sync
+Took the hosts' version of hosts/node-3/etc/hosts. ...
+$ pm check
 $ pm apply --change route.yaml --yes
 Nothing to do: ...
 $ echo 'version: 1\\nchanges: [{ hosts: node-1, sysctls: { net.core.somaxconn: 5000 } }]' > guarded.yaml
@@ -57,7 +63,7 @@ Next:   Nothing was changed. ...
 $ answer no 'apply --change guarded.yaml' # exits 3
 This plan is guarded, not proved. ...
 $ pm status --list | grep -c '^20'
-2
+3
 `;
 
 it("The tutorial has fewer than 1,000 words", () => {

@@ -104,8 +104,8 @@ it("measures IPv6 wherever hosts have it, and reports what their files state and
   expect(collected.code, collected.output).toBe(0);
   const { findings } = JSON.parse(pointsman("check", ...fleet, "--snapshot", "broken", "--json").output);
   expect(findings.filter(({ rule }: Finding) => rule === "configuration-not-in-force")).toMatchObject([
-    { host: "deb", message: expect.stringContaining("`fd00:9::1/64`") },
-    { host: "deb", message: expect.stringContaining("`::/0 via fd00:9::3 dev eth0") },
+    { host: "deb", message: expect.stringContaining("`fd00:9::1/64 dev eth0`") },
+    { host: "deb", message: expect.stringContaining(" via fd00:9::3 dev eth0") },
   ]);
 }, 300_000);
 

@@ -161,7 +161,7 @@ describe("A host that is switched off", () => {
     // A measurement is not lost when the hosts are read again.
     await succeed("plan", "--measure", ...REACH);
     expect(await succeed("plan", "--refresh", "-o", "plan.json", ...REACH)).toMatch(
-      /Saved the measurement .* An earlier run left out h2/,
+      /Proved.*: 1 host changes.* Saved the measurement/,
     );
     await succeed(...APPLY);
     expect(await hasRoute("h2", "10.53.0.0/24")).toBe(true);

@@ -84,7 +84,9 @@ async function doTask(session: Session, job: JobStep, task: JobTask): Promise<St
     untidiness.unloaded.has(host) ||
     untidiness.edited.has(host) ||
     untidiness.modified.has(host);
-  const isSafe = !isHarmful(job) && !session.hasDrifted && !task.hosts.some(isInTheWay);
+  // Edits in git make the whole checkout the target, so a hand edit on any host is in their way.
+  const undoesDrift = task.entries.length === 0 && untidiness.edited.size > 0;
+  const isSafe = !isHarmful(job) && !session.hasDrifted && !undoesDrift && !task.hosts.some(isInTheWay);
   const remedies: Remedy[] = [];
   const end = (ending: Ending, violations: readonly SequenceViolation[]): StepResult => ({
     ending,

@@ -70,7 +70,7 @@ export class Session {
     await this.desk.type(`timeout 600 ${command}`);
     await this.desk.commit();
     this.noteSnapshot();
-    if (!command.startsWith("pointsman init")) return;
+    if (!/^pointsman (?:init|sync$)/.test(command)) return;
     for (const host of this.consoles.running) this.untidiness.edited.delete(host);
   }
 

@@ -4,7 +4,7 @@ import type { FileEdit } from "#edit/change-file/index.js";
 import { maskSecrets, withSecretsOf } from "#formats/secrets/index.js";
 import { type Fleet, tryParseJson } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
-import { isChangeFile, openEdits, type PlannedTree, placeOfTree } from "#workspace/index.js";
+import { isChangeFile, openEdits, type PlannedTree, placeOfTree, startOf } from "#workspace/index.js";
 import { type RunFolder, readRunFile } from "./store/run-folder.js";
 
 /** Its name in the run's directory. */
@@ -36,10 +36,10 @@ export type CheckoutNote = z.infer<typeof checkoutSchema>;
 /** Finds those edits; null if the plan is not from a change file. */
 export function buildCheckoutNote(planned: PlannedTree): CheckoutNote | null {
   if (!isChangeFile(planned)) return null;
-  const { fleetFile, from, to, start, nix = "auto" } = planned;
+  const { fleetFile, from, to, start } = planned;
   const edited = openEdits({
     isPlanned: true,
-    from: { kind: "fleet", file: fleetFile, tree: from, nix },
+    from: startOf(planned),
     change: placeOfTree(fleetFile, to),
     leaveOut: planned.leaveOut,
     ...(start && { live: start }),

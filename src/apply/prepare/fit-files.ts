@@ -7,6 +7,7 @@ import {
   type StepFile,
   textOf,
 } from "#apply/engine/index.js";
+import { type FileVersions, keepComments } from "#formats/editing/index.js";
 import {
   type MatchedCopy,
   maskSecrets,
@@ -26,7 +27,6 @@ import {
   type Result,
   sha256Of,
 } from "#model/index.js";
-import { type FileVersions, keepComments } from "./keep-comments.js";
 import { type FileMisfit, say } from "./messages.js";
 
 /** A program whose files match those on the hosts, with a warning about files that could not be compared. */

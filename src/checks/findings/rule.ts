@@ -1,4 +1,13 @@
-import type { Fleet, HostConfiguration, HostId, Issue, Operation, Snapshot, Source } from "#model/index.js";
+import type {
+  ComparedFiles,
+  Fleet,
+  HostConfiguration,
+  HostId,
+  Issue,
+  Operation,
+  Snapshot,
+  Source,
+} from "#model/index.js";
 import { isIpv6Read } from "#model/index.js";
 import type { Ip } from "#model/ip/index.js";
 import { type Family, IPV4, IPV6 } from "#model/ip/index.js";
@@ -79,6 +88,8 @@ export interface CheckInput {
   readonly balancers?: Balancers | undefined;
   /** Missing if there are none, or if they were not looked for. */
   readonly vrrp?: readonly VrrpInstance[] | undefined;
+  /** How the hosts' own config files compare; missing if that is not known. */
+  readonly heldFiles?: ComparedFiles | undefined;
   /** Whether a firewall is meant to block traffic from a host to an address; missing: never. */
   readonly isExempt?: (from: HostId, to: string) => boolean;
   /** Every host to every address owned in the snapshot, in large fleets one pair of each kind; computed on first use and then shared. */

@@ -1,96 +1,86 @@
+import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { EMPTY_IPV6, IPV6_NOT_READ, mapHosts, type Snapshot } from "#model/index.js";
-import { buildSnapshot, type HostSketch } from "../../../test/builders/fleet-builder.js";
-import { withIpv6 } from "../../../test/builders/ipv6-builder.js";
-import { lines, runRule } from "../../../test/builders/rule-case.js";
-import { buildCheckInput } from "../check-input.js";
+import { changeViews, type Host, hostId, mapHosts, need, type Snapshot } from "#model/index.js";
+import { openNetwork } from "#workspace/index.js";
+import { type RuleCase, runRule } from "../../../test/builders/rule-case.js";
+import { saveFiles } from "../../../test/builders/saved-fleet.js";
 import { configurationNotInForce } from "./configuration-not-in-force.js";
 
-const host = (address: string, routes: readonly string[]): HostSketch => ({
-  links: { eth0: { on: "lan", addresses: [address] } },
-  routes,
-});
+const FLEET = `version: 1
+name: s
+hosts: { a: { configuration: [{ networkd: a/lan.network }] } }
+segments: { lan: { ports: [{ host: a, link: eth0 }] } }
+`;
 
-function check(live: HostSketch, files: HostSketch): readonly string[] {
-  const booted = buildSnapshot({ a: files });
-  return lines(runRule(configurationNotInForce, { snapshot: { a: live }, booted }));
+function boot(lines: string) {
+  const text = `[Match]\nName=eth0\n[Network]\nAddress=10.0.0.5/24\nAddress=fd00:1::5/64\n${lines}\n`;
+  const folder = saveFiles({ "pointsman.yaml": FLEET, "a/lan.network": text });
+  return need(openNetwork({ kind: "fleet", file: join(folder, "pointsman.yaml") }));
 }
 
-const GATEWAY = "default via 10.0.0.1";
+/** The host runs as if its file had the lines `live`, and that file has the lines `stated`. */
+function check(live: string | Snapshot, stated: string, more: Partial<RuleCase> = {}) {
+  const { snapshot: booted, configurations } = boot(stated);
+  const snapshot = typeof live === "string" ? boot(live).snapshot : live;
+  return runRule(configurationNotInForce, { snapshot, booted, configurations, ...more });
+}
+
+const ROUTE = "[Route]\nDestination=10.9.0.0/16\nGateway=10.0.0.2";
+const MAC = "[Link]\nMACAddress=02:00:00:00:09:0";
 
 describe("configuration-not-in-force", () => {
-  it("finds an address that is only in the file", () => {
-    expect(check(host("10.0.0.5/24", [GATEWAY]), host("10.0.0.5/22", [GATEWAY]))).toEqual([
-      "warning a: The config files of `a` set `10.0.0.5/22` on `eth0`, but it is not active.",
+  it.each([
+    ["", "Address=10.0.1.5/22", "the address `10.0.1.5/22 dev eth0`", ["the host has `10.0.0.5/24`"]],
+    ["", "Address=fd00::5/64", "the address `fd00::5/64 dev eth0`", ["the host has `fd00:1::5/64`"]],
+    ["", ROUTE, "the route `10.9.0.0/16 via 10.0.0.2", ["the host has no route to that network"]],
+    [ROUTE, `${ROUTE}\nTable=100`, "table 100", ["the host has no route to that network"]],
+    ["Gateway=10.0.0.7", "Gateway=10.0.0.1", "via 10.0.0.1", [expect.stringContaining("via 10.0.0.7")]],
+    ["", "Gateway=fe80::1", "via fe80::1", ["the host has no route to that network"]],
+    ["", "[RoutingPolicyRule]\nFrom=10.0.0.5\nTable=100\nPriority=9", "the rule", []],
+    ["", "[Link]\nMTUBytes=9000", "MTU 9000", []],
+    [`${MAC}1`, `${MAC}2`, "the MAC address `02:00:00:00:09:02`", []],
+  ])("finds that a host with %j lacks %j, and is silent once it has that", (live, stated, text, evidence) => {
+    expect(check(live, stated)).toMatchObject([
+      {
+        severity: "warning",
+        message: expect.stringContaining(text),
+        source: { file: "a/lan.network" },
+        evidence,
+      },
     ]);
-  });
-
-  it("finds a route that is only in the file, and skips one that was replaced", () => {
-    const files = host("10.0.0.5/24", [GATEWAY, "10.9.0.0/16 via 10.0.0.2"]);
-    expect(check(host("10.0.0.5/24", ["default via 10.0.0.7"]), files)).toEqual([
-      "warning a: The config files of `a` set the route `10.9.0.0/16 via 10.0.0.2 dev eth0`, but it is not active.",
-    ]);
+    expect(check(stated, stated)).toEqual([]);
   });
 
   it("reports nothing if the host has extra state, or no files are known", () => {
-    const live = host("10.0.0.5/24", [GATEWAY, "10.9.0.0/16 via 10.0.0.2"]);
-    expect(check(live, host("10.0.0.5/24", [GATEWAY]))).toEqual([]);
-    expect(runRule(configurationNotInForce, { snapshot: { a: live } })).toEqual([]);
-  });
-});
-
-describe("configuration-not-in-force with IPv6", () => {
-  const ADDRESS = "addr fd00::5/64 dev eth0";
-  const GATEWAY = "route default via fe80::1 dev eth0";
-  const BARE = buildSnapshot({ a: { links: { eth0: {} } } });
-  const having = (...a: readonly string[]): Snapshot => withIpv6(BARE, { a });
-
-  function evidenceOf(stated: string, snapshot: Snapshot): readonly string[] {
-    const input = buildCheckInput({
-      snapshot,
-      booted: having(stated),
-      configurations: new Map(),
-      fleet: null,
-      issues: [],
-    });
-    return configurationNotInForce.check(input).flatMap(({ evidence }) => evidence);
-  }
-
-  it.each([
-    [[ADDRESS], []],
-    [[], ["the host has no IPv6 address on that interface"]],
-    [["addr fd00::5/48 dev eth0"], ["the host has `fd00::5/48`"]],
-    [[`${ADDRESS} failed`], ["it is `dadfailed`: another host had it first"]],
-  ])("compares a stated address with %j", (held, evidence) => {
-    expect(evidenceOf(ADDRESS, having(...held))).toEqual(evidence);
+    expect(check(ROUTE, "")).toEqual([]);
+    expect(check("", ROUTE, { booted: null })).toEqual([]);
   });
 
-  it("finds a gateway that is missing or another one", () => {
-    const other = "route default via fe80::9 dev eth0 proto ra";
-    expect(
-      [having(), having(other), having(other, GATEWAY)].map((live) => evidenceOf(GATEWAY, live)),
-    ).toEqual([
-      ["the host has no route to that network"],
-      ["the host has `::/0 via fe80::9 dev eth0 metric 1024`"],
-      [],
-    ]);
+  it("is an error only if the host has the checkout's files", () => {
+    const host = hostId("a");
+    const pending = { host, path: "a/lan.network", at: "/etc/x", change: "other", isDrift: false } as const;
+    const severities = [[], [pending]].map(
+      (others) => check("", ROUTE, { heldFiles: { hosts: [host], others } })[0]?.severity,
+    );
+    expect(severities).toEqual(["error", "warning"]);
   });
 
-  it("misses an address in an older snapshot that has none of IPv6", () => {
-    expect(evidenceOf(ADDRESS, BARE)).toEqual(["the host has no IPv6 address on that interface"]);
+  it("finds an address that another host had first", () => {
+    const fail = (view: Host): Host =>
+      view.isIpv6View
+        ? { ...view, addresses: view.addresses.map((one) => ({ ...one, dad: "failed" })) }
+        : view;
+    const live = mapHosts(boot("").snapshot, (host) => changeViews(host, fail));
+    expect(check(live, "")).toContainEqual(
+      expect.objectContaining({ evidence: ["it is `dadfailed`: another host had it first"] }),
+    );
   });
 
-  it("reports nothing of what was not read, or of a link without a carrier", () => {
-    const ipv6 = { ...EMPTY_IPV6, unmodelled: [IPV6_NOT_READ] };
-    expect(evidenceOf(GATEWAY, BARE)).toEqual([]);
-    expect(
-      evidenceOf(
-        GATEWAY,
-        mapHosts(BARE, (own) => ({ ...own, ipv6 })),
-      ),
-    ).toEqual([]);
-    expect(
-      evidenceOf(ADDRESS, buildSnapshot({ a: { links: { eth0: { hasCarrier: false, ipv6: [] } } } })),
-    ).toEqual([]);
+  it("reports nothing of a link without a carrier", () => {
+    const live = mapHosts(boot("").snapshot, (host) => ({
+      ...host,
+      links: host.links.map((link) => ({ ...link, hasCarrier: false })),
+    }));
+    expect(check(live, "Address=fd00::5/64")).toEqual([]);
   });
 });

@@ -21,6 +21,7 @@ export { configurationNotInForce } from "./configuration-not-in-force.js";
 export { conntrackNearLimit } from "./conntrack-near-limit.js";
 export { dhcpRangeOverStatic } from "./dhcp-range-over-static.js";
 export { dnsServerDead } from "./dns-server-dead.js";
+export { drift } from "./drift.js";
 export { dualStack } from "./dual-stack.js";
 export { duplicateAddress } from "./duplicate-address.js";
 export { duplicateMac } from "./duplicate-mac.js";

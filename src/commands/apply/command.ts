@@ -12,15 +12,15 @@ import { runPlanFile } from "./run-plan-file.js";
 export function registerApply(program: Command, context: CommandContext): void {
   const command = program
     .command("apply")
-    .argument("[plan]", "a saved plan, instead of --change")
+    .argument("[plan]", "a saved plan")
     .summary("make a change or apply a saved plan; roll back on failure")
     .description(
-      "With --change, reads the hosts, plans the change, shows the plan and asks; afterwards it updates your config files. Starts a rollback timer on each host, applies the change and tests connectivity. Only then does it confirm the change. On failure it rolls back; a host that is cut off rolls back by itself. Exits 0 only if every host has the change.",
+      "Without a saved plan, reads the hosts, plans what makes them match your checkout, shows the plan and asks. With --change, it makes that change instead, and afterwards updates your config files. Starts a rollback timer on each host, applies the change and tests connectivity. Only then does it confirm the change. On failure it rolls back; a host that is cut off rolls back by itself. Exits 0 only if every host has the change.",
     );
   const { desired, current, choices, output, strict } = buildPlanOptions();
   // `--guarded` is also for a saved plan.
   const planning = [...desired, ...current, ...choices, ...output, ...strict].filter(
-    ({ long }) => long !== "--guarded",
+    ({ long }) => long !== "--guarded" && long !== "--no-refresh",
   );
   // It is the default here.
   planning.find(({ long }) => long === "--refresh")?.hideHelp();
@@ -37,7 +37,6 @@ export function registerApply(program: Command, context: CommandContext): void {
     });
 }
 
-/** Uncommitted edits are never applied by default: a script whose `$PLAN` is empty must not change anything. */
 function checkInputs(
   path: string | undefined,
   options: ApplyOptions & PlanOptions,
@@ -49,11 +48,6 @@ function checkInputs(
       `Remove either \`${planning.long}\` or the plan file.`,
     );
   if (path !== undefined) return;
-  if ((options.change ?? options.to ?? options.toSnapshot ?? options.load) === undefined)
-    throw usageFailure(
-      "There is nothing to apply: no change file or saved plan was given.",
-      "Pass `--change FILE` or a plan file. For your uncommitted edits, pass `--from git:HEAD --to .`.",
-    );
   if (options.digest !== undefined)
     throw usageFailure(
       "`--digest` works only with a saved plan. A new plan has a new digest.",
@@ -70,7 +64,7 @@ function checkTerminal(path: string | undefined, options: ApplyOptions, { termin
     throw usageFailure(
       "Cannot ask for confirmation: no terminal. Nothing was changed.",
       path === undefined
-        ? "Pass `--yes`. To review the plan first, give the same change to `pointsman plan --refresh`."
+        ? "Pass `--yes`. To review the plan first, give the same options to `pointsman plan`."
         : `Review the plan with \`pointsman show ${path}\`, then pass \`--yes\`.`,
     );
   }
@@ -92,9 +86,9 @@ function applySaved(path: string, options: ApplyOptions, context: CommandContext
 
 const EXAMPLES = `
 Examples:
+  pointsman apply
   pointsman apply --change change.yaml
   pointsman apply --change change.yaml --yes --guarded
-  pointsman apply --from git:HEAD --to .
   pointsman apply plan.json --check
   pointsman apply plan.json
   pointsman apply plan.json --persist never

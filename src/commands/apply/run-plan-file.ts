@@ -10,7 +10,7 @@ import {
   printReport,
   RunWatch,
 } from "#output/terminal/index.js";
-import { syncAfterRun } from "../sync/command.js";
+import { syncAfterRun } from "../checkout/sync-run.js";
 import { apply } from "./apply.js";
 import { type ApplyOptions, isAttended, readRequest } from "./apply-options.js";
 import { askToAccept, promptOf } from "./ask.js";

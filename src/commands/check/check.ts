@@ -13,6 +13,7 @@ import {
   withPodNetworks,
 } from "#workspace/index.js";
 import { findUnchecked } from "./find-unchecked.js";
+import { withOtherFiles } from "./other-files.js";
 
 /** The findings for a network, with locations that can be opened from the working directory. */
 export interface Check extends CheckResult {
@@ -29,7 +30,7 @@ export function check(source: NetworkSource): Result<Check, Failure> {
 
 /** Runs every rule on an already open network. A fix that suggests a change has itself passed check and plan. */
 export function checkNetwork(network: Network): Check {
-  const whole = withFilledParts(withOtherInputs(withPodNetworks(network)));
+  const whole = withOtherFiles(withFilledParts(withOtherInputs(withPodNetworks(network))));
   return {
     hosts: [...network.snapshot.hosts.keys()],
     findings: withTriedAdvice(evaluateNetwork(whole), {

@@ -10,12 +10,14 @@ import {
 } from "#output/results/index.js";
 import {
   addFormatOptions,
+  addRefreshOptions,
   addSourceOptions,
   type CommandContext,
   EXIT,
   type FormatOptions,
   type Formats,
   orFail,
+  type RefreshChoice,
   readPrinter,
   readSource,
   type SourceOptions,
@@ -25,6 +27,7 @@ import {
 import type { Network } from "#simulate/boot/index.js";
 import { openNetwork } from "#workspace/index.js";
 import { type Check, checkNetwork } from "./check.js";
+import { readHostsFirst } from "./read-first.js";
 
 const FORMATS: Formats<Check & { readonly network: Network; readonly isVerbose: boolean }> = {
   text: (result, style) => renderCheckText(result, style, result.isVerbose),
@@ -38,7 +41,7 @@ const FORMATS: Formats<Check & { readonly network: Network; readonly isVerbose: 
   junit: (result) => renderCheckJUnit(result, result.rules),
   markdown: renderCheckMarkdown,
 };
-interface CheckOptions extends SourceOptions, FormatOptions {
+interface CheckOptions extends SourceOptions, FormatOptions, RefreshChoice {
   readonly verbose?: true;
 }
 
@@ -48,9 +51,9 @@ export function registerCheck(program: Command, context: CommandContext): void {
     .command("check")
     .summary("find problems in the network, and suggest fixes")
     .description(
-      "Runs all checks on the network. Exits 3 if it finds an error, or else 8 if a host or an input could not be checked.",
+      "Runs all checks on the network, and compares the hosts with your checkout. Exits 3 if it finds an error, such as drift, or else 8 if a host or an input could not be checked.",
     );
-  addFormatOptions(addSourceOptions(command), FORMATS)
+  addFormatOptions(addRefreshOptions(addSourceOptions(command)), FORMATS)
     .option("--verbose", "show every finding in full, with its evidence, and all assumptions")
     .addHelpText("after", EXAMPLES)
     .action((options: CheckOptions) => runCheck(options, context));
@@ -58,7 +61,7 @@ export function registerCheck(program: Command, context: CommandContext): void {
 
 async function runCheck(options: CheckOptions, context: CommandContext): Promise<void> {
   const print = readPrinter(options, FORMATS, context);
-  const source = readSource(options, context, "live/no-files");
+  const source = readSource(await readHostsFirst(options, context), context, "live/no-files");
   const result = withProgress(context, "Checking the network and testing fixes", () => {
     const network = orFail(openNetwork(source));
     return { ...checkNetwork(network), network, isVerbose: options.verbose === true };
@@ -83,6 +86,7 @@ function sourceOfHost({ fleet, snapshot, issues, placeOf }: Network, host: HostI
 
 const EXAMPLES = `
 Examples:
+  pointsman check --refresh
   pointsman check --snapshot state/
   pointsman check --fleet pointsman.yaml --tree before
   pointsman check --fleet pointsman.yaml --format sarif -o findings.sarif`;

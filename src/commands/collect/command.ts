@@ -7,6 +7,7 @@ import {
   EXIT,
   findFleet,
   type HostOptions,
+  markLogin,
   noNixOption,
   orFail,
   readHostOptions,
@@ -15,7 +16,7 @@ import {
   topicsOfCollected,
   writeOutputTree,
 } from "#output/terminal/index.js";
-import { inheritUnsynced, newSnapshotFolder } from "#workspace/index.js";
+import { inheritApplied, newSnapshotFolder, renderAppliedFiles } from "#workspace/index.js";
 import { addMeasureOption, keepMeasurement } from "../verify/keep-measurement.js";
 import { collect, isComplete } from "./collect.js";
 import { renderCollectJson, renderCollectText } from "./render-collect.js";
@@ -54,7 +55,14 @@ async function runCollect(options: CollectOptions, context: CommandContext): Pro
   await writeOutputTree(out, new Map(), { tree: options.out ?? dirname(fleetPath) });
   const traces = findRecentTraces(listOwnRuns(stateFolder({}), fleetPath));
   const result = orFail(await collect({ fleetPath, reach }, traces));
-  await writeOutputTree(out, new Map([...result.files, ...inheritUnsynced(fleetPath)]));
+  await writeOutputTree(
+    out,
+    new Map([
+      ...result.files,
+      ...renderAppliedFiles(inheritApplied(fleetPath, { isElsewhere: options.out !== undefined })),
+    ]),
+  );
+  if (result.hosts.some(({ outcome }) => outcome === "whole")) markLogin(options);
   context.exitWith(isComplete(result) ? EXIT.done : EXIT.notMeasured);
   const text =
     options.json === true ? renderCollectJson(result, out) : renderCollectText(result, out, context.style);

@@ -28,7 +28,7 @@ import {
   decodePaste,
   FLEET_FILE,
   type FleetSource,
-  inheritUnsynced,
+  inheritApplied,
   isSnapshotFolder,
   loadFleet,
   MAX_PASTE,
@@ -167,7 +167,8 @@ async function ask(
   orFail(loadFleet(fleet.file));
   const directory = options.out ?? newSnapshotFolder(fleet.file, Date.now());
   // Reports an unwritable directory before any host is contacted.
-  await writeOutputTree(directory, inheritUnsynced(fleet.file), { tree: options.out ?? dirname(fleet.file) });
+  await writeOutputTree(directory, new Map(), { tree: options.out ?? dirname(fleet.file) });
+  const isElsewhere = options.out !== undefined;
   const source = { kind: "live", directory, fleet } as const;
   context.note(
     `Reading and pinging the hosts in \`${fleet.file}\`. Saving the snapshot to \`${directory}\`.\n`,
@@ -176,6 +177,8 @@ async function ask(
     await examine({
       source,
       reach,
+      applied: inheritApplied(fleet.file, { isElsewhere }),
+      readsFiles: !isElsewhere && (fleet.tree ?? null) === null,
       mayPin: options.pinArp === true,
       tell: (what) => context.note(`${what}\n`),
       keep: (files) => addOutputFiles(directory, files),

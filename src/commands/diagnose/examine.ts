@@ -36,13 +36,16 @@ import { quoted } from "#model/text/index.js";
 import { chooseArpQuestions, chooseServiceQuestions } from "#monitor/diagnose/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import {
+  type AppliedFiles,
   ARP_FILE,
   type LiveSource,
   loadFleet,
   MEASURED_FILE,
   openNetwork,
+  renderAppliedFiles,
   withOtherInputs,
 } from "#workspace/index.js";
+import { recordFiles } from "../checkout/record-files.js";
 import { verifyNetwork } from "../verify/verify.js";
 import { findKnownStates } from "./known-states.js";
 
@@ -52,6 +55,10 @@ export interface ExamineRequest {
   readonly reach: CollectReach;
   readonly mayPin?: boolean;
   readonly tell?: (what: string) => void;
+  /** What earlier snapshots know of the hosts' config files. */
+  readonly applied: AppliedFiles;
+  /** Whether to read those files too. */
+  readonly readsFiles: boolean;
   /** Writes files into that directory. */
   readonly keep: (files: ReadonlyMap<string, string>) => Promise<void>;
 }
@@ -60,6 +67,8 @@ export interface ExamineRequest {
 export async function examine({
   source,
   reach,
+  applied,
+  readsFiles,
   keep,
   mayPin = false,
   tell = () => undefined,
@@ -97,7 +106,20 @@ export async function examine({
     const servers = fleet.clusters.map((cluster) =>
       cluster.servers.map(({ host }) => host).filter((host) => reached.includes(host)),
     );
-    await keep(new Map([...again.files, ...others, ...(await collectPools(sessionOf, servers))]));
+    const earlier = applied.files ?? [];
+    const asked = {
+      fleet,
+      fleetFile: source.fleet.file,
+      sessionOf,
+      hosts: reached,
+      surveys: new Map(),
+      earlier,
+    };
+    const held = renderAppliedFiles({
+      ...applied,
+      files: readsFiles ? (await recordFiles(asked)).files : earlier,
+    });
+    await keep(new Map([...again.files, ...others, ...held, ...(await collectPools(sessionOf, servers))]));
     const network = openNetwork(source);
     if (!network.ok) return network;
     const verified = await verifyNetwork(network.value, {

@@ -1,11 +1,12 @@
 import { join } from "node:path";
-import { err, ok, type Result } from "#model/index.js";
+import { originalTree } from "#formats/secrets/index.js";
+import { describeOtherFile, err, nameOfDrift, type OtherFile, ok, type Result } from "#model/index.js";
 import { shellCommand } from "#model/text/index.js";
 import { buildFixPlan, type Cause, type Diagnosis, describeFix } from "#monitor/diagnose/index.js";
 import { type CommandContext, type HostOptions, writeOutputFile } from "#output/terminal/index.js";
 import { isFixedBy, type PlanFile, renderPlanFile, simulatedIn, withFix } from "#plan/file/index.js";
 import { isNodeOperation } from "#plan/steps/index.js";
-import { FLEET_FILE, type LiveSource, readPackageVersion } from "#workspace/index.js";
+import { compareHeldFiles, FLEET_FILE, type LiveSource, readPackageVersion } from "#workspace/index.js";
 import { buildNaming } from "../plan/name-inputs.js";
 import { planChange } from "../plan/plan-change.js";
 import type { Investigation } from "./diagnose.js";
@@ -48,6 +49,7 @@ export async function saveFix(
   const plan = await planFix(found, source, file);
   if (!plan.ok) return skip(plan.error);
   await writeOutputFile(file, [renderPlanFile(plan.value)]);
+  note(findLastingDrift(found, source, plan.value).map(warnOfDrift).join(""));
   const { result, fix } = plan.value;
   const command = shellCommand([
     "pointsman",
@@ -60,6 +62,24 @@ export async function saveFix(
   const causes = (fix?.causes ?? []).map((cause) => cause.class);
   const [remaining, restores] = [findRemaining(diagnosis, plan.value), fix?.restores.length ?? 0];
   return { ...diagnosis, plan: { file, result, causes, remaining, restores, command } };
+}
+
+/** The files that were changed on the hosts of a cause. A fix that writes no file there leaves them as they are. */
+function findLastingDrift(
+  { network, diagnosis }: Investigation,
+  { fleet: { file: fleetFile }, directory: snapshot }: LiveSource,
+  { files }: PlanFile,
+): readonly OtherFile[] {
+  const { fleet, tree } = network;
+  if (fleet === null || tree === null) return [];
+  const hosts = new Set<string>(diagnosis.causes.flatMap((cause) => cause.hosts));
+  return compareHeldFiles({ fleetFile, fleet, tree: originalTree(tree), snapshot }).filter(
+    ({ host, path, isDrift }) => isDrift && hosts.has(host) && !files.some((file) => file.path === path),
+  );
+}
+
+function warnOfDrift(file: OtherFile): string {
+  return `Warning: ${describeOtherFile(file)} The fix leaves that file alone, so the fault may return at the next boot. To restore the file afterwards, run \`pointsman apply --accept ${nameOfDrift(file)}\`.\n`;
 }
 
 function findRemaining({ causes }: Diagnosis, plan: PlanFile): readonly Pick<Cause, "class" | "hosts">[] {

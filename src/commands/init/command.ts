@@ -12,6 +12,7 @@ import {
   EXIT,
   type HostOptions,
   keepSshConfig,
+  markLogin,
   noNixOption,
   orFail,
   readHostOptions,
@@ -125,6 +126,7 @@ async function findFleet(
   );
   checkPlaces(result.files);
   keepSettings(options, context);
+  markLogin(options);
   const state = new Map<string, string>();
   for (const [path, text] of result.files) {
     if (path.startsWith(`${result.snapshot}/`)) state.set(relative(result.snapshot, path), text);

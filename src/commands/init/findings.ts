@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { z } from "zod";
 import type { DescribedFleet, SkippedFile } from "#hosts/discover/index.js";
 import { tryParseJson, tryRead } from "#model/index.js";
+import { SHARED_FINDINGS } from "#workspace/index.js";
 
 /** The findings of one run, stored with its snapshot. A later run uses them to tell what has changed and what the operator wrote. */
 export interface InitFindings {
@@ -32,9 +33,6 @@ export function renderFindings(findings: InitFindings): string {
   const digests = Object.fromEntries(Object.entries(findings.digests).sort(([a], [b]) => (a < b ? -1 : 1)));
   return `${JSON.stringify({ schemaVersion: 1, ...findings, digests }, null, 1)}\n`;
 }
-
-/** The findings that are committed with the fleet file. They let a checkout without snapshots tell edits from what `init` wrote. */
-export const SHARED_FINDINGS = ".pointsman-found.json";
 
 /** The findings of the last search of the files, with what was measured. There is no snapshot to keep them in. */
 export const FILE_FINDINGS = ".pointsman-init.json";

@@ -22,7 +22,7 @@ import {
   segmentId,
   sha256Of,
 } from "#model/index.js";
-import { FLEET_FILE, newSnapshotFolder, readNamedFile } from "#workspace/index.js";
+import { FLEET_FILE, newSnapshotFolder, readNamedFile, SHARED_FINDINGS } from "#workspace/index.js";
 import { listPrivateCopies } from "./close-copies.js";
 import { type ComparedCopies, compareCopies } from "./compare-copies.js";
 import { buildIsExported } from "./exported-routers.js";
@@ -33,10 +33,9 @@ import {
   findKnownFindings,
   type InitFindings,
   renderFindings,
-  SHARED_FINDINGS,
 } from "./findings.js";
 import { ignoreSnapshots } from "./ignore-snapshots.js";
-import { inheritBehind } from "./inherit-behind.js";
+import { inheritHeld } from "./inherit-held.js";
 import { openLogins } from "./logins.js";
 import { say } from "./messages.js";
 import { findOwnHosts } from "./search-files.js";
@@ -161,10 +160,7 @@ export function write(
   const snapshot = newSnapshotFolder(FLEET_FILE, request.now.getTime());
   const findings = { fleet: described, digests: { ...copies.digests, [EXAMPLE]: sha256Of(example) }, states };
   const examples = compareCopies(folder, [{ path: EXAMPLE, text: example }], last?.digests ?? {}).written;
-  const state = [
-    ...renderState(found, text),
-    ...inheritBehind(folder, found.fleet.hosts, last?.digests ?? {}),
-  ];
+  const state = [...renderState(found, text), ...inheritHeld(folder, found.fleet.hosts)];
   const files = new Map([
     [FLEET_FILE, text],
     ...[...copies.written, ...examples].map((copy) => [copy.path, copy.text] as const),

@@ -14,11 +14,10 @@ import { dirname, join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { type FoundDevice, type FoundHost, parseSurvey, realMacs } from "#hosts/discover/index.js";
 import { hostId, type NoSession, sha256Of } from "#model/index.js";
-import { readAppliedFiles, renderAppliedFiles } from "#workspace/index.js";
+import { readAppliedFiles, renderAppliedFiles, SHARED_FINDINGS } from "#workspace/index.js";
 import { buildHost, ip } from "../../../test/builders/fleet-builder.js";
-import { writeFiles } from "../sync/sync-files.js";
-import { updateFindings } from "../sync/update-findings.js";
-import { SHARED_FINDINGS } from "./findings.js";
+import { writeFiles } from "../checkout/sync-files.js";
+import { updateFindings } from "../checkout/update-findings.js";
 import { problemsOf } from "./fleet-problems.js";
 import { type InitResult, openFile, write } from "./init.js";
 
@@ -290,10 +289,10 @@ describe("A host that a run left out", () => {
     const first = join(folder, runWith(hostsIn("10.0.0"), {}).snapshot);
     const path = `hosts/a1${NETPLAN}`;
     const behind = [{ host: "a1", path, run: "r1", text: readFileSync(join(folder, path), "utf8") }];
-    for (const [name, text] of renderAppliedFiles({ digests: {}, unsynced: [], behind }))
+    for (const [name, text] of renderAppliedFiles({ digests: {}, unsynced: [], files: behind }))
       writeFileSync(join(first, name), text);
     const { snapshot } = runWith(hostsIn(network), { silent });
-    expect(readAppliedFiles(join(folder, snapshot))?.behind).toEqual(isBehind ? behind : undefined);
+    expect(readAppliedFiles(join(folder, snapshot))?.files ?? []).toMatchObject(isBehind ? behind : []);
   });
 });
 

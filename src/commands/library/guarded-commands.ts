@@ -22,7 +22,7 @@ const flag = z.boolean().nullish();
 const object = z.object({}, "of type object");
 const textOrNumber = z.union([text, z.number()], "of type string or number").nullish();
 
-const fleet = withKeys<Omit<FleetSource, "kind" | "standIn">>(
+const fleet = withKeys<Omit<FleetSource, "kind" | "standIn" | "held">>(
   {
     file: text,
     tree: text.nullish(),

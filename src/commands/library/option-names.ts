@@ -6,12 +6,12 @@ const REACH = ["sshConfig", "acceptNewHostKeys", "lab", "out"];
 const PACKETS = ["tcp", "udp", "size", "port", "ipv6"];
 const ENDS = ["fleet", "from", "to", "toFleet", "ownFleets", "change", "snapshot", "toSnapshot"];
 const CHOICES = ["strategy", "helpers", "guarded", "accept", "load", "leaveOut"];
-const REFRESH = ["refresh", "measure", "sshConfig", "lab", "state"];
+const REFRESH = ["refresh", "noRefresh", "sshConfig", "lab"];
 const EXIT_CODE = ["strict", "allowGuarded", "detailedExitcode"];
 
 /** Each command's options, as a program would spell them. */
 export const OPTIONS = {
-  check: [...SOURCE, ...OUTPUT, "verbose"],
+  check: [...SOURCE, ...REFRESH, ...OUTPUT, "verbose"],
   trace: [...SOURCE, ...PACKETS, ...OUTPUT],
   matrix: [...SOURCE, "to", ...PACKETS, ...OUTPUT],
   edit: ["fleet", "from", "snapshot", "change", "diff", "write", "rulesOnly", "json", "output", ...NIX],
@@ -19,6 +19,8 @@ export const OPTIONS = {
     ...ENDS,
     ...CHOICES,
     ...REFRESH,
+    "measure",
+    "state",
     ...EXIT_CODE,
     "verbose",
     "json",

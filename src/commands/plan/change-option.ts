@@ -55,6 +55,7 @@ export function readChange(options: ChangeOptions): EditedChange | null {
     tree: from ?? null,
     nix: nixOf(options),
     standIn: options.standIns?.from,
+    held: snapshot,
   } as const;
   const result = orFail(
     editRunning({

@@ -1,11 +1,5 @@
 import type { Command } from "commander";
-import {
-  type CommandContext,
-  EXIT,
-  gather,
-  usageFailure,
-  withKeptSshConfig,
-} from "#output/terminal/index.js";
+import { type CommandContext, EXIT, gather, readsHosts, withKeptSshConfig } from "#output/terminal/index.js";
 import { streamPlanFile } from "#plan/file/index.js";
 import { warnOfIdleNames } from "./idle-names.js";
 import { makePlan } from "./make-plan.js";
@@ -39,7 +33,7 @@ export function registerPlan(program: Command, context: CommandContext): void {
   );
   addOptions(command.optionsGroup("Exit code, for CI:"), strict)
     .option("--detailed-exitcode", "exit 2 if the plan has changes")
-    .optionsGroup("With --refresh:")
+    .optionsGroup("To read the hosts:")
     .option("--ssh-config <file>", "an SSH config file, as for `ssh -F`")
     .option("--lab <name>", "use the hosts of this local lab")
     .option("--state <dir>", "the directory with the journals of earlier runs (default: as for `apply`)")
@@ -48,12 +42,14 @@ export function registerPlan(program: Command, context: CommandContext): void {
 }
 
 async function runPlan(options: PlanCommandOptions, context: CommandContext): Promise<void> {
-  if (options.refresh !== true && (options.sshConfig ?? options.lab) !== undefined)
-    throw usageFailure(
-      "`--ssh-config` and `--lab` work only with `--refresh`.",
-      "Add `--refresh`, or remove the option.",
-    );
-  const made = await makePlan(options.refresh ? withKeptSshConfig(options, context) : options, context);
+  const refresh = readsHosts(options, {
+    snapshot: options.snapshot ?? options.toSnapshot,
+    tree: options.from,
+  });
+  const made = await makePlan(
+    refresh ? withKeptSshConfig({ ...options, refresh }, context) : options,
+    context,
+  );
   if (made === null) return;
   warnOfIdleNames(made.result, options, context);
   if (made.isAccepted && options.detailedExitcode === true && made.file.result !== "nothing-to-do")
@@ -63,12 +59,12 @@ async function runPlan(options: PlanCommandOptions, context: CommandContext): Pr
 }
 
 const DESCRIPTION =
-  "Checks the desired network, orders the change in phases, and proves every intermediate state safe. By default, plans your uncommitted edits. Changes nothing on hosts. Exits 3 if the change is refused or no safe order was found.";
+  "Checks the desired network, orders the change in phases, and proves every intermediate state safe. By default, plans what makes the hosts match your checkout. Changes nothing on hosts. Exits 3 if the change is refused or no safe order was found.";
 
 const EXAMPLES = `
 Examples:
   pointsman plan -o plan.json
-  pointsman plan --refresh --change change.yaml -o plan.json
+  pointsman plan --change change.yaml -o plan.json
   pointsman plan --change change.yaml --leave-out node-4 -o plan.json
   pointsman plan --from before --to after
   pointsman plan --from git:HEAD --to . -o plan.json --runbook runbook.md

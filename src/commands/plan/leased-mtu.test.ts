@@ -34,7 +34,7 @@ it("takes the MTU of a leased NIC for that of its lease", async () => {
 });
 
 it("reports that MTU as a difference if the files refuse the lease's", async () => {
-  expect(await plan("", "      dhcp4-overrides: { use-mtu: false }\n")).toContain("the interface has 1450");
+  expect(await plan("", "      dhcp4-overrides: { use-mtu: false }\n")).toContain("mtu 1450 dev eth0");
 });
 
 it("starts a change of the MTU from that of the lease", async () => {

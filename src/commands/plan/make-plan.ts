@@ -30,13 +30,13 @@ import { type EditedChange, nixOf, printRefusedEdit, readChange } from "./change
 import { findDoubts } from "./find-doubts.js";
 import { withoutFormerNodes } from "./former-nodes.js";
 import { warnOfIdleNames } from "./idle-names.js";
-import { findOutdated } from "./outdated.js";
+import { findOutdated, noteOtherFiles } from "./outdated.js";
 import { planOpened } from "./plan.js";
 import { findStart, readEnds } from "./plan-ends.js";
 import type { PlanOptions } from "./plan-options.js";
 import { noteOldOutputs, writeOutputs } from "./plan-outputs.js";
 import { adviseOnNoPlan, printPlan, repeatVerdict } from "./print-plan.js";
-import { refreshStart, replaceOldSnapshot } from "./refresh-start.js";
+import { refreshStart } from "./refresh-start.js";
 import { type Attendance, settleWithOperator } from "./settle-with-operator.js";
 import { viewNoPlan } from "./view-no-plan.js";
 
@@ -80,6 +80,7 @@ async function planAndWrite(
   const options = withoutFormerNodes(await chooseStart(given, context), context);
   const known = { ...options, isSnapshotNamed: given.snapshot !== undefined };
   const stale = findOutdated(known);
+  noteOtherFiles(options, context);
   const edited = blaming(stale, () => withProgress(context, READING, () => readChange(options)));
   if (edited?.result.after === null) {
     await printRefusedEdit(edited, options, context);
@@ -116,9 +117,7 @@ async function planAndWrite(
 }
 
 async function chooseStart(given: PlanOptions, context: CommandContext): Promise<PlanOptions> {
-  if (given.refresh) return findStart(await refreshStart(given, context), context);
-  const found = findStart(given, context);
-  return given.snapshot === undefined ? replaceOldSnapshot(found, context) : found;
+  return findStart(given.refresh ? await refreshStart(given, context) : given, context);
 }
 
 /** A refusal for an outdated start may advise undoing what the hosts rightly have, so that is cleared up first. */

@@ -1,4 +1,4 @@
-import { type Failure, fails } from "#model/index.js";
+import { fails } from "#model/index.js";
 import { fewQuoted } from "#model/text/index.js";
 
 function planAfresh(isSnapshotNamed: boolean): string {
@@ -11,12 +11,6 @@ export const say = {
     message: `The snapshot is older than run \`${run}\`.`,
     hint: planAfresh(isSnapshotNamed),
   })),
-  olderThanFiles: fails("refused", (paths: readonly string[], isSnapshotNamed: boolean) => ({
-    message: `The snapshot is out of date: another checkout has recorded a different version of ${fewQuoted(paths)} on the hosts.`,
-    hint: planAfresh(isSnapshotNamed),
-  })),
-  keptSnapshot: ({ message }: Failure): string =>
-    `Warning: The plan starts from the old snapshot, because no new one was taken. ${message}\n`,
   unsynced: fails("refused", (run: string) => ({
     message: `Your config files lack the edits of run \`${run}\`.`,
     hint: `Run \`pointsman sync ${run}\`, then plan again.`,
@@ -25,9 +19,9 @@ export const say = {
     message: `The hosts had another version of ${fewQuoted(paths)} when they were last read.`,
     hint: planAfresh(isSnapshotNamed),
   })),
-  editedCopies: fails("refused", (paths: readonly string[]) => ({
-    message: `You have edited ${fewQuoted(paths)}, but the hosts do not have that edit.`,
-    hint: "Move the edited files out of `hosts/`, and run the same command again to get the hosts' versions. To keep the edit, put it into the change file.",
+  drifted: fails("refused", (paths: readonly string[]) => ({
+    message: `The hosts have another version of ${fewQuoted(paths)} than your checkout.`,
+    hint: "To keep the hosts' version, run `pointsman sync`. To replace it, run `pointsman apply` without arguments.",
   })),
   otherStart: fails("refused", (paths: readonly string[]) => ({
     message: `The hosts have another version of ${fewQuoted(paths)} than the plan starts from.`,

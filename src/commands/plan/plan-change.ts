@@ -28,7 +28,7 @@ export interface PlannedChange {
 /** Implements `plan --change`: finds the file edits and plans them, starting from the files or from live state. Writes nothing. */
 export function planChange(request: PlanChangeRequest): Result<PlannedChange, Failure> {
   const { from, change, text, leaveOut: leftOut, ...choices } = request;
-  const fleet = from.kind === "live" ? from.fleet : from;
+  const fleet = from.kind === "live" ? { ...from.fleet, held: from.directory } : from;
   const state = from.kind === "live" ? openNetwork({ kind: "snapshot", directory: from.directory }) : null;
   if (state?.ok === false) return state;
   const edits = editRunning({

@@ -1,6 +1,5 @@
 import { dirname } from "node:path";
-import { hostId, type Snapshot } from "#model/index.js";
-import { fewQuoted } from "#model/text/index.js";
+import { type Failure, hostId, type Result, type Snapshot } from "#model/index.js";
 import {
   type CommandContext,
   findFleet,
@@ -13,16 +12,17 @@ import { changeBetween, type Network, type OpenedChange } from "#simulate/boot/i
 import {
   changeLive,
   findSource,
+  isIdle,
   leaveOut,
   loadLive,
   type NetworkSource,
   openNetwork,
   openWholeNetwork,
-  readAppliedFiles,
 } from "#workspace/index.js";
 import { type ChangeOptions, type EditedChange, nixOf } from "./change-option.js";
+import { findCheckoutEnds } from "./checkout-ends.js";
 import type { GivenInputs } from "./name-inputs.js";
-import { findUncommitted } from "./uncommitted.js";
+import { isHome } from "./outdated.js";
 
 /** A change, and how the operator named its start and target. */
 export interface PlanEnds {
@@ -39,7 +39,7 @@ interface NamedEnds {
 
 /**
  * Fills in the defaults. Without `--fleet` and `--snapshot`, uses the working directory's fleet file and its newest snapshot, like
- * every command. If `--from` names files, they are the start. Without any input, the uncommitted edits are the change.
+ * every command. If `--from` names files, they are the start. Without a target, the checkout is the target.
  */
 export function findStart<Options extends ChangeOptions>(options: Options, context: CommandContext): Options {
   const { fleet, snapshot, toSnapshot, to, change, from } = options;
@@ -47,8 +47,9 @@ export function findStart<Options extends ChangeOptions>(options: Options, conte
   const hasNoStart = from === undefined && snapshot === undefined;
   if (fleet !== undefined && change !== undefined && hasNoStart) return { ...options, from: dirname(fleet) };
   const isNamed = [fleet, snapshot, toSnapshot].some((given) => given !== undefined);
-  if (!isNamed && [from, to, change, options.toFleet].every((given) => given === undefined))
-    return { ...options, ...findUncommitted(context) };
+  const isCheckout = [from, to, change, options.toFleet, toSnapshot].every((given) => given === undefined);
+  if (isCheckout && (fleet !== undefined || !isNamed))
+    return { ...options, ...findCheckoutEnds(options, context) };
   if (isNamed || (to === undefined && change === undefined)) return options;
   const found = orFail(findSource(".", { tree: from ?? null, nowMs: Date.now() }));
   noteTaken(found, context);
@@ -88,15 +89,22 @@ export function readEnds(
   const state = collected?.ok ? collected.value.snapshot : undefined;
   const ends = orFail(leaveOut(openGiven(given, state), options.leaveOut));
   if (snapshot === undefined) return { change: ends, inputs };
-  const live = orFail(
-    options.load === undefined
-      ? changeLive(snapshot, ends, collected)
-      : loadLive(snapshot, ends, options.load.map(hostId)),
-  );
+  const live = openOnHosts({ ...options, snapshot }, ends, collected);
   for (const { code, message } of live.before.issues)
     if (code.startsWith("live/")) context.note(`${message}\n`);
-  noteCatchUp(snapshot, live, context);
   return { change: live, inputs };
+}
+
+/** Hosts that have the files of the checkout may still lack what those set. Loading that is then the change. */
+function openOnHosts(
+  options: ChangeOptions & { readonly snapshot: string },
+  ends: OpenedChange,
+  collected: Result<Network, Failure> | undefined,
+): OpenedChange {
+  const { snapshot, load } = options;
+  if (load !== undefined) return orFail(loadLive(snapshot, ends, load.map(hostId)));
+  const loading = isForCheckout(options) && isIdle(ends) ? orFail(loadLive(snapshot, ends)) : null;
+  return loading?.loaded.length ? loading : orFail(changeLive(snapshot, ends, collected));
 }
 
 /** `state` is that of the live hosts, whose ports decide which link a file means. */
@@ -109,12 +117,9 @@ function openGiven(given: EditedChange | NamedEnds, state?: Snapshot): OpenedCha
   return { ...details, before: whole(before), after: whole(after ?? before) };
 }
 
-/** A plan that has steps for a host which the operator has not edited needs to say why. */
-function noteCatchUp(snapshot: string, { before }: OpenedChange, context: CommandContext): void {
-  const behind = new Set(readAppliedFiles(snapshot)?.behind?.map(({ host }) => host));
-  const hosts = [...before.snapshot.hosts.keys()].filter((host) => behind.has(host));
-  if (hosts.length > 0)
-    context.note(`An earlier run left out ${fewQuoted(hosts)}. This plan includes what was missed.\n`);
+/** Whether the plan is to make the hosts match the checkout, whose fleet file has no edit. */
+function isForCheckout({ fleet, to, toFleet, ownFleets }: ChangeOptions): boolean {
+  return fleet !== undefined && to !== undefined && (toFleet ?? ownFleets) === undefined && isHome(fleet, to);
 }
 
 const NEXT =
@@ -128,10 +133,18 @@ function readNamedEnds(options: ChangeOptions, context: CommandContext): NamedEn
       throw usageFailure("The desired state is missing: no `--change` or `--to` was given.", NEXT);
     if ((from ?? snapshot) === undefined)
       throw usageFailure("The current state is missing: no `--from` or `--snapshot` was given.", NEXT);
+    const held = options.load === undefined ? snapshot : undefined;
     const isInTree = options.ownFleets === true;
     const shared = { isInTree, nix: nixOf(options) };
     return {
-      from: { kind: "fleet", file: fleet, tree: from ?? null, ...shared, standIn: options.standIns?.from },
+      from: {
+        kind: "fleet",
+        file: fleet,
+        tree: from ?? null,
+        ...shared,
+        standIn: options.standIns?.from,
+        held,
+      },
       to: { kind: "fleet", file: toFleet ?? fleet, tree: to, ...shared, standIn: options.standIns?.to },
       inputs: { kind: "files", fleet, from: from ?? null, to, toFleet, ownFleets: isInTree },
     };

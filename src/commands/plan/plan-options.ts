@@ -1,11 +1,12 @@
 import { type Command, Option } from "commander";
-import { gather, noNixOption, type ReachOptions } from "#output/terminal/index.js";
+import { gather, noNixOption, type ReachOptions, refreshOptions } from "#output/terminal/index.js";
 import type { ChangeOptions } from "./change-option.js";
 import type { PlanRequest } from "./plan-request.js";
 
 /** The options that `plan` and `apply` share when they make a plan. */
 export interface PlanOptions extends ChangeOptions, ReachOptions {
-  readonly refresh?: true;
+  /** True after `--refresh`, false after `--no-refresh`. */
+  readonly refresh?: boolean;
   readonly measure?: true;
   readonly strategy: NonNullable<PlanRequest["strategy"]>;
   readonly helpers: "auto" | "none";
@@ -23,10 +24,7 @@ export function buildPlanOptions(): Readonly<
 > {
   return {
     current: [
-      new Option(
-        "--refresh",
-        "first read the hosts, and update the snapshot and the copies of their files",
-      ).conflicts(["snapshot", "toSnapshot"]),
+      ...refreshOptions(),
       new Option("--measure", "when the hosts are read, also run `verify` and plan with its results")
         .implies({ refresh: true })
         .conflicts(["snapshot", "toSnapshot"]),

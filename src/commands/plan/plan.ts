@@ -22,6 +22,7 @@ import {
   withPodNetworksAtEnds,
   withQuorums,
 } from "#workspace/index.js";
+import { findUndoneDrift } from "./find-drift.js";
 import { inputsOf } from "./name-inputs.js";
 import type { PlanRequest, PlanSetup } from "./plan-request.js";
 import { fileOf, IN_MEMORY, namingOf } from "./store-plan.js";
@@ -64,6 +65,7 @@ function nameOf(source: NetworkSource): string {
 
 function buildPorts(setup: PlanSetup, change: OpenedChange): VerdictPorts {
   const { place, reword } = namingOf(setup, change);
+  const drift = findUndoneDrift(setup.inputs, change);
   return {
     openScans,
     withQuorums,
@@ -72,6 +74,7 @@ function buildPorts(setup: PlanSetup, change: OpenedChange): VerdictPorts {
     findUndoneCommits: (listPaths) =>
       setup.inputs?.kind === "files" ? findUndoneCommits(setup.inputs, listPaths) : [],
     findUnreadHistory: () => (setup.inputs?.kind === "files" ? findUnreadHistory(setup.inputs) : null),
+    findDrift: () => drift,
     holdHosts: (ends, hosts) => {
       const held = holdHosts(ends, hosts, setup.nix ?? "auto");
       return held.ok ? ok(withPodNetworksAtEnds(held.value)) : held;

@@ -88,7 +88,7 @@ function planLive(files: Files, choices: PlanChoices & { readonly load?: string 
     const ends =
       choices.load === undefined
         ? changeLive(state, changeBetween(open("before"), open("after")))
-        : loadLive(state, { before: open("before"), down: null }, [hostId(choices.load)]);
+        : loadLive(state, changeBetween(open("before"), open("before")), [hostId(choices.load)]);
     return orThrow(planOpened(orThrow(ends), choices));
   });
 }

@@ -28,10 +28,13 @@ export function openEnds(plan: PlanFile, planned: PlannedTree): Result<OpenedCha
     return err(`the plan starts from the snapshot \`${name}\`, which is not in the checkout`);
   const collected = openNetwork({ kind: "snapshot", directory });
   if (!collected.ok) return inWords(collected);
-  const whole = openFiles(plan, planned, collected.value.snapshot, directory);
+  const loading = listLoadingHosts(plan);
+  // `--load` takes the checkout for what the hosts have.
+  const { held: _, ...asNamed } = planned;
+  const isLoad = loading.length > 0 && plan.from === plan.to;
+  const whole = openFiles(plan, isLoad ? asNamed : planned, collected.value.snapshot, directory);
   const files = whole.ok ? leaveOut(whole.value, planned.leaveOut) : whole;
   if (!files.ok) return inWords(files);
-  const loading = listLoadingHosts(plan);
   if (loading.length > 0) return inWords(loadLive(directory, files.value, loading));
   return inWords(changeLive(directory, files.value, collected));
 }
@@ -46,7 +49,7 @@ function openFiles(
   state: Snapshot | undefined,
   directory?: string,
 ): Result<OpenedChange, Failure> {
-  const { fleetFile: file, from, to, nix = "auto" } = planned;
+  const { fleetFile: file, from, to, nix = "auto", held } = planned;
   const source = {
     kind: "fleet",
     nix,
@@ -56,7 +59,7 @@ function openFiles(
   if (isChangeFile(planned)) {
     const edited = edit({
       isPlanned: true,
-      from: { ...source, file, tree: from },
+      from: { ...source, file, tree: from, held },
       change: to,
       leaveOut: planned.leaveOut,
       ...(state && { live: state, directory }),
@@ -66,7 +69,7 @@ function openFiles(
     return ok({ ...details, before, after: after ?? before });
   }
   const toFleet = readWith.toFleet === undefined ? file : placeBeside(file, readWith.toFleet);
-  const before = openWholeNetwork({ ...source, file, tree: from });
+  const before = openWholeNetwork({ ...source, file, tree: from, held });
   if (!before.ok) return before;
   const after = openWholeNetwork({ ...source, file: toFleet, tree: to });
   return after.ok ? ok(changeBetween(before.value, after.value)) : after;

@@ -8,19 +8,15 @@ export const say = {
   reading: (hosts: number): string => `Reading ${plural(hosts, "host")}.\n`,
   notRead: (hosts: readonly CollectedHost[]): Failure => ({
     ...sayOfRun.notCollected(hosts),
-    hint: "Fix the errors above, then try again. If the fleet file has no working `ssh` for a host, correct that.",
+    hint: "Fix the errors above, then try again. If the fleet file has no working `ssh` for a host, correct that. To work without the hosts, pass `--no-refresh` to `plan` or `check`.",
   }),
   notReached: ({ host, why }: CollectedHost): string => `Warning: \`${host}\` was not reached: ${why}\n`,
-  conflicts: fails("refused", (paths: readonly string[]) => ({
-    message: `You have edited ${fewQuoted(paths)}, and the host's version has changed too. Nothing was changed.`,
-    hint: "Move your version out of `hosts/`, and run the same command again to get the host's. Then put your edit into the change file.",
-  })),
+  filesNotRead: (paths: readonly string[]): string =>
+    `Warning: The hosts' versions of ${fewQuoted(paths)} were not read, so they are taken to match the checkout.\n`,
   unlisted: fails("refused", (paths: readonly string[]) => ({
     message: `The hosts use config files that the fleet file does not list yet: ${fewQuoted(paths)}. Nothing was changed.`,
     hint: "Run `pointsman init` to add them, then run the same command again.",
   })),
-  updated: (paths: readonly string[]): string =>
-    `Updated ${plural(paths.length, "config file")} from the hosts: ${fewQuoted(paths)}.\n`,
   newNodes: (names: readonly string[]): string =>
     `Warning: The change leaves out nodes that are in the cluster but not in the fleet file: ${fewQuoted(names)}. To add them, run \`pointsman init\`.\n`,
   saved: (directory: string): string => `Saved the hosts' state as \`${directory}\`.\n`,

@@ -11,18 +11,19 @@ import { closeAfter } from "#hosts/collect/index.js";
 import type { HostSurvey } from "#hosts/discover/index.js";
 import { askHost, inParallel, TOOL_PATH } from "#hosts/probe/index.js";
 import { err, type Failure, type Fleet, type HostId, ok, type Result, STATE_FOLDER } from "#model/index.js";
+import { type FilesRequest, type RecordedFiles, recordFiles } from "../checkout/record-files.js";
+import { surveyHosts } from "../checkout/refresh-snapshot.js";
 import { type CollectResult, collectFrom } from "../collect/collect.js";
-import { surveyHosts } from "../sync/refresh-snapshot.js";
 import { say } from "./messages.js";
 
 /** Which hosts are read, and how. */
 export interface ReadingRequest {
   readonly fleet: Fleet;
   readonly hosts: HostsRequest;
-  /** The hosts whose config files are read too. */
+  /** The hosts that are searched for new config files. */
   readonly copied: readonly HostId[];
-  /** The hosts that must not be down. */
-  readonly needed: readonly HostId[];
+  /** The checkout whose files are read on the hosts too; null for a lab's copy of the fleet. */
+  readonly files: Pick<FilesRequest, "fleetFile" | "earlier"> | null;
   readonly stateFolder: string;
   /** The fleet's runs, oldest first. */
   readonly runs: readonly RunFolder[];
@@ -32,6 +33,7 @@ export interface ReadingRequest {
 export interface HostsReading {
   readonly collected: CollectResult;
   readonly surveys: ReadonlyMap<HostId, HostSurvey>;
+  readonly held: RecordedFiles;
 }
 
 /** Reads the hosts as `collect` and `init` do. Fails unless a plan can start from the result. Writes nothing, here or on the hosts. */
@@ -40,16 +42,20 @@ export function readHosts(request: ReadingRequest): Promise<Result<HostsReading,
     const collected = await collectFrom(request.fleet, opened.sessionOf, findRecentTraces(request.runs));
     const read = collected.hosts.flatMap(({ host, outcome }) => (outcome === "whole" ? [host] : []));
     // A host that is down is left to the plan, which knows whether the change needs it.
-    const unread = collected.hosts.filter(
-      ({ host, outcome }) =>
-        outcome === "partly" || read.length === 0 || (outcome !== "whole" && request.needed.includes(host)),
-    );
+    const unread = collected.hosts.filter(({ outcome }) => outcome === "partly" || read.length === 0);
     if (unread.length > 0) return err(say.notRead(unread));
     if (collected.unreadable !== null) return err(collected.unreadable);
     const lock = await findLock(request, read, opened);
     if (lock !== null) return err(lock);
     const copied = request.copied.filter((host) => read.includes(host));
-    return ok({ collected, surveys: await surveyHosts(opened.sessionOf, copied) });
+    const { fleet, files } = request;
+    const { sessionOf } = opened;
+    const surveys = await surveyHosts(sessionOf, copied);
+    const held =
+      files === null
+        ? { files: [], unread: [] }
+        : await recordFiles({ ...files, fleet, sessionOf, hosts: read, surveys });
+    return ok({ collected, surveys, held });
   });
 }
 

@@ -3,10 +3,11 @@ import { basename, dirname, join } from "node:path";
 import { DEFAULT_POLICY, type HostsRequest, listOwnRuns, stateFoldersOf } from "#apply/prepare/index.js";
 import { readCollected } from "#hosts/collect/index.js";
 import { copyOf, isNode } from "#hosts/discover/index.js";
-import { type Fleet, type HostId, loginsOf, sha256Of } from "#model/index.js";
+import { type Fleet, type HostId, loginsOf } from "#model/index.js";
 import {
   type CommandContext,
   CommandFailure,
+  markLogin,
   orFail,
   type ReachOptions,
   readHostOptions,
@@ -15,38 +16,28 @@ import {
   writeOutputTree,
 } from "#output/terminal/index.js";
 import {
-  type AppliedFiles,
   FLEET_FILE,
   findUnsynced,
   findWorkingState,
+  inheritApplied,
   loadFleet,
   MEASURED_FILE,
-  readAppliedFiles,
   renderAppliedFiles,
 } from "#workspace/index.js";
+import { findFreeSnapshotFolder } from "../checkout/refresh-snapshot.js";
+import { findUnlisted, keepCopied, type SurveyedCopies } from "../checkout/surveyed-copies.js";
+import { isReplica, syncRun } from "../checkout/sync-run.js";
 import { findKnownFindings } from "../init/findings.js";
 import { openFile } from "../init/init.js";
-import { isReplica, syncRun } from "../sync/command.js";
-import { findFreeSnapshotFolder } from "../sync/refresh-snapshot.js";
 import { keepMeasurement } from "../verify/keep-measurement.js";
 import { say } from "./messages.js";
 import { type HostsReading, readHosts } from "./read-hosts.js";
-import {
-  findConflicts,
-  findUnlisted,
-  keepCopied,
-  listHostTexts,
-  refreshCopies,
-  type SurveyedCopies,
-} from "./refresh-copies.js";
 
 /** The fleet to read, and how to reach it. */
 export interface RefreshOptions extends ReachOptions {
   readonly fleet: string;
   /** Whether the config files next to the fleet file stand for what the hosts have, and not for what they should get. */
   readonly followsHosts: boolean;
-  /** Copies of files whose hosts must answer. Other hosts may be down. */
-  readonly needed?: readonly string[];
   /** Treats a lab's copy of the fleet as the fleet itself. */
   readonly sync?: boolean;
   readonly measure?: true;
@@ -55,8 +46,8 @@ export interface RefreshOptions extends ReachOptions {
 }
 
 /**
- * Brings the checkout up to date before a plan: syncs earlier runs, updates the copies of the hosts' files and saves a snapshot, whose
- * directory it returns. Changes nothing on hosts. Throws a `CommandFailure` rather than overwrite an edit.
+ * Saves a snapshot with the hosts' state and their config files, and returns its directory. Changes nothing on hosts. The only config
+ * files that it writes are those of earlier runs that the checkout still lacks.
  */
 export async function refresh(options: RefreshOptions, context: CommandContext): Promise<string> {
   const { fleet: fleetFile } = options;
@@ -70,32 +61,38 @@ export async function refresh(options: RefreshOptions, context: CommandContext):
   // A sync may have given hosts new SSH destinations.
   const { fleet } = orFail(loadFleet(fleetFile));
   const known = (isWorking && findKnownFindings(folder)?.digests) || {};
-  const [copied, needed] = [findOwners(fleet, Object.keys(known)), findOwners(fleet, options.needed ?? [])];
+  const copied = findOwners(fleet, Object.keys(known));
+  const inherited = inheritApplied(fleetFile);
+  const files = isWorking ? { fleetFile, earlier: inherited.files ?? [] } : null;
+  // The operator has measured because the model alone was not enough.
+  const measures = options.measure === true || wasMeasured(folder);
   const runs = listOwnRuns(state, fleetFile);
   context.note(say.reading(loginsOf(fleet).length));
   const free = await findFreeSnapshotFolder(fleetFile);
   const reading = orFail(
-    await readHosts({ fleet, hosts: reachOf(fleet, options), copied, needed, stateFolder: state, runs }),
+    await readHosts({ fleet, hosts: reachOf(fleet, options), copied, files, stateFolder: state, runs }),
   );
-  const last = findWorkingState(folder).snapshot;
-  const wasMeasured = last !== null && existsSync(join(last.directory, MEASURED_FILE));
-  const copies = { folder, surveys: keepCopied(reading.surveys, fleet), known };
-  if (mayWrite) await updateCopies(copies, context);
+  if (mayWrite) refuseUnlisted({ folder, surveys: keepCopied(reading.surveys, fleet), known });
   // No other command must take the state of a lab for that of the real hosts.
   const directory = isCopy ? `${free}-lab` : free;
-  const applied = isWorking ? renderAppliedFiles(describeHeld(copies, fleetFile)) : [];
+  const applied = isWorking ? renderAppliedFiles({ ...inherited, files: reading.held.files }) : [];
   await writeOutputTree(directory, new Map([...reading.collected.files, ...applied]), { tree: folder });
   context.note(say.saved(directory));
+  if (isWorking) markLogin(options);
   noteMissing(reading, context);
-  // The operator has measured because the model alone was not enough.
-  if (options.measure === true || wasMeasured) {
-    const reach = readHostOptions(options, context);
-    await keepMeasurement(
-      { directory, fleet: fleetFile, reach, nix: options.nix === false ? "never" : "auto" },
-      context,
-    );
-  }
+  if (measures) await measure(directory, options, context);
   return directory;
+}
+
+function wasMeasured(folder: string): boolean {
+  const last = findWorkingState(folder).snapshot;
+  return last !== null && existsSync(join(last.directory, MEASURED_FILE));
+}
+
+function measure(directory: string, options: RefreshOptions, context: CommandContext): Promise<unknown> {
+  const reach = readHostOptions(options, context);
+  const nix = options.nix === false ? "never" : "auto";
+  return keepMeasurement({ directory, fleet: options.fleet, reach, nix }, context);
 }
 
 function findOwners(fleet: Fleet, copies: readonly string[]): readonly HostId[] {
@@ -120,33 +117,16 @@ async function syncEarlierRuns(options: RefreshOptions, context: CommandContext)
     context.note(await syncRun(run, { ...options, writes: "home" }, context));
 }
 
-async function updateCopies(copies: SurveyedCopies, context: CommandContext): Promise<void> {
+function refuseUnlisted(copies: SurveyedCopies): void {
   if (copies.surveys.size === 0) return;
-  const conflicts = findConflicts(copies);
-  if (conflicts.length > 0) throw new CommandFailure(say.conflicts(conflicts));
   const listed = orFail(openFile(copies.folder)).known.hosts.flatMap(({ paths = [] }) => paths);
   const unlisted = findUnlisted(copies, listed);
   if (unlisted.length > 0) throw new CommandFailure(say.unlisted(unlisted));
-  const updated = await refreshCopies(copies);
-  if (updated.length > 0) context.note(say.updated(updated));
 }
 
-/** What the hosts' files are known to be: as they were just read, or as an earlier run left those that were not. */
-function describeHeld(copies: SurveyedCopies, fleetFile: string): AppliedFiles {
-  const { snapshot } = findWorkingState(copies.folder);
-  const last = snapshot && readAppliedFiles(snapshot.directory);
-  const seen = listHostTexts(copies);
-  const behind = (last?.behind ?? []).filter(({ path, text }) => !seen.has(path) || seen.get(path) === text);
-  const digests = [...seen].map(([path, text]) => [path, text === null ? null : sha256Of(text)] as const);
-  return {
-    digests: { ...(behind.length > 0 && last?.digests), ...Object.fromEntries(digests) },
-    unsynced: snapshot === null ? [] : [...findUnsynced(snapshot.directory, fleetFile)],
-    ...(behind.length > 0 && { behind }),
-  };
-}
-
-function noteMissing({ collected, surveys }: HostsReading, context: CommandContext): void {
+function noteMissing({ collected, surveys, held }: HostsReading, context: CommandContext): void {
   for (const host of collected.hosts) if (host.outcome === "not-reached") context.note(say.notReached(host));
+  if (held.unread.length > 0) context.note(say.filesNotRead(held.unread));
   const states = [...orFail(readCollected(collected, "")).snapshot.hosts.values()];
   const names = new Set<string>(collected.fleet.hosts.map(({ id }) => id));
   const nodes = [...surveys.values()]

@@ -18,8 +18,8 @@ import {
 } from "#output/terminal/index.js";
 import { readOutline } from "../apply/read-outline.js";
 import { addTimeOptions, readTimes, type TimeOptions } from "../apply/time-options.js";
+import { syncAfterRun } from "../checkout/sync-run.js";
 import { runStatus } from "../status/status.js";
-import { syncAfterRun } from "../sync/command.js";
 import { resume } from "./resume.js";
 
 /** The options for resuming or rolling back a run. */

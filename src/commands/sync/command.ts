@@ -1,146 +1,92 @@
-import { existsSync } from "node:fs";
-import { resolve } from "node:path";
+import { dirname, join, relative } from "node:path";
 import type { Command } from "commander";
-import type { RunReport } from "#apply/engine/index.js";
-import {
-  attemptRun,
-  type HostsRequest,
-  hostsOfRun,
-  readPlanOfRun,
-  readRun,
-  readStartNote,
-  selectRun,
-} from "#apply/prepare/index.js";
-import { err, type Failure, type Fleet, failure, InputError, ok, type Result } from "#model/index.js";
-import { shellQuote } from "#model/text/index.js";
+import { attemptRun } from "#apply/prepare/index.js";
+import { fewQuoted } from "#model/text/index.js";
+import { wrap } from "#output/results/index.js";
 import {
   addReachOptions,
   type CommandContext,
-  CommandFailure,
   EXIT,
-  findKeptSshConfig,
+  findFleet,
   orFail,
   type ReachOptions,
-  readReach,
-  readSelection,
-  type WatchOptions,
+  withKeptSshConfig,
 } from "#output/terminal/index.js";
 import { loadFleet } from "#workspace/index.js";
-import { listLabs } from "../lab/lab.js";
-import { renderSync } from "./render-sync.js";
-import { type SyncRequest, syncCheckout } from "./sync.js";
+import { adoptDrift } from "../checkout/adopt-drift.js";
+import { renderSync } from "../checkout/render-sync.js";
+import { syncCheckout } from "../checkout/sync.js";
+import type { DifferingFile } from "../checkout/sync-files.js";
+import { openRun, type RunToFollow } from "../checkout/sync-run.js";
+import { refresh } from "../refresh/refresh.js";
 
 /** Adds the `sync` command. */
 export function registerSync(program: Command, context: CommandContext): void {
   const command = program
     .command("sync")
-    .argument("[run]", "a run (default: the latest)")
-    .summary("give your checkout the edits of a run")
+    .argument("[run]", "take only the edits of this run")
+    .summary("give your checkout what has changed on the hosts")
     .description(
-      "Writes the edits of a run's change file to your config files, or takes them out after a rollback. Also updates the fleet file and the snapshot. Changes nothing on hosts. Exits 3 if you must edit a file by hand.",
+      "Writes the edits of the latest run's change file to your config files, or takes them out after a rollback. Then adopts each file that was changed on a host. Also updates the fleet file and the snapshot. Changes nothing on hosts. Exits 3 if you must edit a file by hand.",
     );
-  addReachOptions(command).action(async (run: string | undefined, options: ReachOptions) => {
-    const request = {
-      ...orFail(await attemptRun(async () => openRun(run, options))),
-      writes: "all",
-    } as const;
-    const result = await syncCheckout(request);
-    await context.print(renderSync(request, result, "", context.style) || "Nothing to do.\n");
-    if (result.files.some(({ kind }) => kind !== "behind")) context.exitWith(EXIT.refused);
+  addReachOptions(command).action(async (name: string | undefined, options: ReachOptions) => {
+    const run = await attemptRun(async () => openRun(name, options));
+    const synced =
+      run.ok || name !== undefined
+        ? await followRun(orFail(run), name === undefined, context)
+        : await followHosts(options, context);
+    await context.print(synced.text || "Nothing to do.\n");
+    if (synced.files.some(({ kind }) => kind !== "behind")) context.exitWith(EXIT.refused);
   });
 }
 
-/**
- * Follows the report of a run. After a saved plan, config files are written only for `--sync` or at a terminal, because a script may go
- * on to edit them itself. A problem here is a warning: the exit code describes the hosts.
- */
-export async function syncAfterRun(
-  { runId, outcome }: RunReport,
-  options: WatchOptions & { readonly yes?: true },
-  context: CommandContext,
-  plan: "saved" | "fresh" = "saved",
-): Promise<void> {
-  if (!["done", "rolled-back"].includes(outcome.kind) || options.sync === false) return;
-  const isAttended = context.terminal.isInteractive && options.yes !== true;
-  const writes = options.sync ? "all" : isAttended || plan === "fresh" ? "home" : "none";
-  const text = await syncRun(runId, { ...options, writes }, context);
-  if (options.json === true || options.events === "-") context.note(text);
-  else await context.print(text && `\n${text}`);
+interface Synced {
+  readonly text: string;
+  readonly files: readonly DifferingFile[];
 }
 
-/** Updates the checkout after a run that has ended, and returns what to tell the operator. A problem is printed as a warning. */
-export async function syncRun(
-  runId: string,
-  options: ReachOptions & Pick<WatchOptions, "sync"> & Pick<SyncRequest, "writes">,
-  context: CommandContext,
-): Promise<string> {
-  const given = (["state", "fleet"] as const).flatMap((key) =>
-    options[key] ? [`--${key}`, options[key]] : [],
+async function followRun(run: RunToFollow, adopts: boolean, context: CommandContext): Promise<Synced> {
+  const request = { ...run, writes: "all" } as const;
+  const result = await syncCheckout(request);
+  const snapshot = result.snapshot?.directory ?? null;
+  if (!adopts || snapshot === null)
+    return { text: renderSync(request, result, "", context.style), files: result.files };
+  const adopted = await adopt(run, snapshot, context);
+  // The hosts' files say better than an old run what is left to do.
+  const files = result.files.filter(({ kind }) => kind !== "edited");
+  const text = renderSync(request, { ...result, files }, "", context.style) + adopted.text;
+  return { text, files: [...files, ...adopted.files] };
+}
+
+async function followHosts(options: ReachOptions, context: CommandContext): Promise<Synced> {
+  const reached = withKeptSshConfig({ ...options, fleet: findFleet(options.fleet).file }, context);
+  const snapshot = await refresh({ ...reached, followsHosts: true }, context);
+  return adopt(
+    { fleet: orFail(loadFleet(reached.fleet)).fleet, fleetFile: reached.fleet },
+    snapshot,
+    context,
   );
-  const command = ["pointsman", "sync", runId, ...given].map((word) => shellQuote(word)).join(" ");
-  try {
-    const opened = openRun(runId, options);
-    if (!opened.ok || (options.sync !== true && (await isOfReplica(opened.value)))) return "";
-    const request = { ...opened.value, writes: options.writes };
-    return renderSync(request, await syncCheckout(request), command, context.style);
-  } catch (error) {
-    context.note(
-      `Warning: Your checkout was not fully updated. ${describeError(error)}\nNext: Fix this, then run \`${command}\`.\n`,
+}
+
+async function adopt(
+  checkout: Pick<RunToFollow, "fleet" | "fleetFile">,
+  snapshot: string,
+  { style }: CommandContext,
+): Promise<Synced> {
+  const files = await adoptDrift(checkout, snapshot);
+  const lines = Object.entries(ADOPTED).flatMap(([kind, say]) => {
+    const paths = files.flatMap((file) =>
+      file.kind === kind ? relative(".", join(dirname(checkout.fleetFile), file.path)) : [],
     );
-    return "";
-  }
-}
-
-function describeError(error: unknown): string {
-  return error instanceof CommandFailure || error instanceof InputError ? error.failure.message : `${error}.`;
-}
-
-type EndedRun = Omit<SyncRequest, "writes">;
-
-function openRun(name: string | undefined, options: ReachOptions): Result<EndedRun, Failure> {
-  const selection = readSelection(name, options);
-  const folder = selectRun(selection);
-  const run = folder.ok ? readRun(folder.value) : folder;
-  if (!run.ok) return run;
-  const { summary, program } = run.value;
-  const refuse = (why: string, hint: string) =>
-    err(failure("refused", `Run ${program.runId} ${why}.`, { hint }));
-  const outcome = summary.ended?.kind;
-  if (outcome !== "done" && outcome !== "rolled-back")
-    return refuse("is neither done nor rolled back", "See `pointsman status`.");
-  if (program.policy.persist === "never" || program.phases.length === 0)
-    return refuse("wrote no files", "To refresh the snapshot, run `pointsman collect`.");
-  const read = readPlanOfRun(run.value.folder);
-  if (read === null) return refuse("has lost its copy of the plan", "Run `pointsman init` instead.");
-  const fleetFile = options.fleet ?? readStartNote(run.value.folder)?.fleetPath ?? read.plan.fleetFile ?? "";
-  const loaded = existsSync(fleetFile) ? loadFleet(fleetFile) : null;
-  if (loaded?.ok === false) return loaded;
-  if (loaded?.value.fleet.name !== program.fleet)
-    return refuse("has no fleet file here", "Pass `--fleet FILE`.");
-  const hosts = hostsOfRun(run.value, { ...selection, reach: readReach(options) });
-  if (!hosts.ok) return hosts;
-  const end = outcome === "done" ? "after" : "before";
-  return ok({
-    folder: run.value.folder,
-    read,
-    end,
-    hosts: hosts.value.request,
-    fleet: loaded.value.fleet,
-    fleetFile,
+    return paths.length === 0 ? [] : `${wrap(say(fewQuoted(paths)), style)}\n`;
   });
+  return { text: lines.join(""), files };
 }
 
-async function isOfReplica({ hosts, fleet, fleetFile, read }: EndedRun): Promise<boolean> {
-  // `diagnose` has made the outage of these hosts the newest snapshot.
-  if (read.plan.fix !== undefined && read.plan.files.length === 0) return false;
-  return isReplica(hosts, fleet, fleetFile);
-}
-
-/** A lab's copy of the fleet says nothing about the real hosts. A lab that `init` has discovered is the fleet itself. */
-export async function isReplica({ reach }: HostsRequest, fleet: Fleet, fleetFile: string): Promise<boolean> {
-  if (reach.kind !== "ssh") return fleet.hosts.some(({ ssh }) => ssh !== null);
-  if (reach.configFile === null) return false;
-  const file = resolve(reach.configFile);
-  const labs = findKeptSshConfig(fleetFile)?.file === file ? null : await listLabs();
-  return labs?.ok === true && labs.value.some(({ lab }) => lab?.sshConfig === file);
-}
+const ADOPTED: Readonly<Record<DifferingFile["kind"], (names: string) => string>> = {
+  behind: (names) => `Took the hosts' version of ${names}. Review and commit the edits.`,
+  hidden: (names) =>
+    `Next: Edit ${names} by hand: the host's version has another secret, which is not copied.`,
+  edited: (names) =>
+    `Next: Merge the hosts' version into ${names} by hand, because that has changed on both sides. Or move your version away, and run \`pointsman sync\` again.`,
+};

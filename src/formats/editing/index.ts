@@ -67,6 +67,7 @@ export { familyOfEdit, familyOfLease, familyOfRoute } from "./family.js";
 export { flagsOf, isAddressFlag, namesOfFlag } from "./flags.js";
 export type { FormatCode } from "./format-code.js";
 export { replaceDefault } from "./gateway.js";
+export { type FileVersions, keepComments } from "./keep-comments.js";
 export {
   asGatewayKey,
   changedKeys,

@@ -27,6 +27,7 @@ export const EXIT_OF_FAILURE: Readonly<Record<FailureKind, ExitCode>> = {
   refused: EXIT.refused,
   altered: EXIT.altered,
   locked: EXIT.locked,
+  unknown: EXIT.unknown,
 };
 
 const EXIT_OF_OUTCOME: Readonly<Record<RunOutcome["kind"], ExitCode>> = {

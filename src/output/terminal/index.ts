@@ -17,6 +17,13 @@ export { EXIT, EXIT_OF_FAILURE, type ExitCode, exitOfRun } from "./exit-code.js"
 export { addFormatOptions, type FormatOptions, type Formats, gather, readPrinter } from "./format-options.js";
 export { addHostOptions, type HostOptions, readHostOptions } from "./host-options.js";
 export { findKeptSshConfig, keepSshConfig, withKeptSshConfig } from "./kept-ssh-config.js";
+export {
+  addRefreshOptions,
+  markLogin,
+  type RefreshChoice,
+  readsHosts,
+  refreshOptions,
+} from "./login-mark.js";
 export { findLaterRun, noteTaken } from "./note-taken.js";
 export { writeOutputFile } from "./output-file.js";
 export { addOutputFiles, writeOutputTree } from "./output-tree.js";

@@ -32,9 +32,16 @@ export { buildNameSteps } from "./name-steps.js";
 export { refuseRemovedTunnels } from "./nodes.js";
 export { findObjectChanges, listCoveredManifests } from "./object-changes.js";
 export { changesStoredData, findOtherFlags } from "./other-flags.js";
-export type { GuardedChange } from "./pending-files.js";
+export { findStaleFiles, type GuardedChange } from "./pending-files.js";
 export { placeWork } from "./place-work.js";
-export { findLooseFiles, findPathInTree, placeLooseFiles, readPlacedFiles } from "./places.js";
+export {
+  findLooseFiles,
+  findPathInTree,
+  listPlacedFiles,
+  type PlacedFile,
+  placeLooseFiles,
+  readPlacedFiles,
+} from "./places.js";
 export { MAX_GUARDED_BYTES, type Obstacle, refuseFile, refuseHost } from "./refusals.js";
 export { findFollowedRenames, findOtherEdit, listNameUsers } from "./renames.js";
 export { findStrandedServices, listMovedServices } from "./service-moves.js";

@@ -1,7 +1,7 @@
 import { originalTree } from "#formats/secrets/index.js";
 import type { FleetHost, HostId, RequestedFile } from "#model/index.js";
 import { type ChangedFile, findChangedFiles } from "#plan/file/index.js";
-import type { NetworkEnds } from "#plan/planner/index.js";
+import type { NetworkEnds, PlanOutcome } from "#plan/planner/index.js";
 import { type AccountedLines, findUncovered } from "#plan/review/index.js";
 import type { Network, OpenedChange } from "#simulate/boot/index.js";
 import { findFirewalldChanges } from "./firewalld-steps.js";
@@ -23,6 +23,8 @@ export interface GuardedChange extends OpenedChange {
   readonly loose: ReadonlyMap<HostId, readonly RequestedFile[]>;
   /** The edited files of dnsmasq that can be written last. */
   readonly dnsmasq: ReadonlyMap<HostId, readonly RequestedFile[]>;
+  /** Changed files that no proved phase writes. */
+  readonly unwritten: readonly ChangedFile[];
   readonly display: FileDisplay;
 }
 
@@ -39,11 +41,24 @@ export function findPendingFiles(change: GuardedChange): readonly ChangedFile[] 
     ...findUncovered({ before, after }, restarted)
       .filter(({ host, followsHosts }) => !(followsHosts && restarted.has(host)))
       .flatMap(({ host }) => [`${host} k3s`, `${host} nixos`]),
+    ...change.unwritten.map(({ host, dialect }) => `${host} ${dialect}`),
     ...[...findOtherFlags(change, restarted).keys()].map((host) => `${host} k3s`),
   ]);
   const ruled = new Set<string>(rules.keys());
   return findChangedFiles(change).filter(
     ({ host, dialect }) => pending.has(`${host} ${dialect}`) || (ruled.has(host) && dialect !== "k3s"),
+  );
+}
+
+/**
+ * The files that hosts lack although their running network needs no command, as after someone has deleted a line. Files are written with
+ * the proved phases, so without one they are left to a guarded step. Modules of NixOS are deployed by their owner.
+ */
+export function findStaleFiles(change: OpenedChange, outcome: PlanOutcome): readonly ChangedFile[] {
+  if (outcome.kind !== "nothing-to-do" || change.heldPaths.length === 0) return [];
+  const held = new Set(change.heldPaths);
+  return findChangedFiles(change).filter(
+    ({ path, dialect, before, after }) => held.has(path) && dialect !== "nixos" && before !== after,
   );
 }
 

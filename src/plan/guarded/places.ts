@@ -6,10 +6,12 @@ import {
   attempt,
   type ConfigurationTree,
   cached,
+  type Fleet,
   type FleetHost,
   groupBy,
   type HostId,
   homesOf,
+  hostId,
   ok,
   overlayTree,
   placeOnHost,
@@ -102,15 +104,33 @@ export function placeLooseFiles(
 /** The text files that have a place on a host. A copy of the config directory without them would remove them. */
 export function readPlacedFiles({ fleet, tree }: Network): ReadonlyMap<string, string> {
   if (fleet === null || tree === null) return new Map();
-  const placesOf = buildPlacing(fleet.hosts, true);
-  const copies = [...findCopiesOfEtc(fleet.hosts).keys()].map((folder) => folder.slice(0, -1) || ".");
+  const files = listByPath(fleet, originalTree(tree));
+  return new Map(files.map(({ path }) => [path, tree.readOriginal(path) ?? ""]));
+}
+
+/** A file of a config directory, and where one host has it. */
+export interface PlacedFile extends HostPlace {
+  readonly path: string;
+}
+
+/** Every text file of a config directory whose place on a host is known, from the fleet file or from its path. */
+export function listPlacedFiles(fleet: Fleet, tree: ConfigurationTree): readonly PlacedFile[] {
+  const read = fleet.hosts.flatMap((host) => listHostFiles(host, tree));
+  const paths = new Set(read.map(({ path }) => path));
+  return [
+    ...read.flatMap(({ host, path, at }) => (at === null ? [] : { host: hostId(host), path, at })),
+    ...listByPath(fleet, tree).filter(({ path }) => !paths.has(path)),
+  ];
+}
+
+function listByPath({ hosts }: Fleet, tree: ConfigurationTree): readonly PlacedFile[] {
+  const placesOf = buildPlacing(hosts, true);
+  const copies = [...findCopiesOfEtc(hosts).keys()].map((folder) => folder.slice(0, -1) || ".");
   const atTop = copies.includes("etc") ? ["usr", "opt", "var"] : [];
-  const paths = [...fleet.hosts.flatMap(homesOf), ...copies, ...atTop].flatMap((home) => tree.list(home));
-  return new Map(
-    paths
-      .filter((path) => placesOf(path).length > 0 && isText(originalTree(tree), path))
-      .map((path) => [path, tree.readOriginal(path) ?? ""]),
-  );
+  const paths = [...hosts.flatMap(homesOf), ...copies, ...atTop].flatMap((home) => tree.list(home));
+  return [...new Set(paths)]
+    .flatMap((path) => placesOf(path).map((place) => ({ ...place, path })))
+    .filter(({ path }) => isText(tree, path));
 }
 
 function isText(tree: ConfigurationTree, path: string): boolean {

@@ -41,6 +41,8 @@ export interface ChangeDetails {
   readonly missedNodes: readonly UnlistedNode[];
   /** The files that a change file edits. Unlike those edited by hand, the operator may not think of deploying them. */
   readonly editedFiles: readonly string[];
+  /** The files whose start is the text that a host was seen to have. */
+  readonly heldPaths: readonly string[];
   /** The subnets that a change file moves. */
   readonly renumbered: readonly SubnetMove[];
   /** The pod networks whose manifests have other settings at the target than at the start. */
@@ -49,7 +51,7 @@ export interface ChangeDetails {
   readonly unloaded: Readonly<Record<keyof NetworkEnds, readonly UnloadedSetting[]>>;
   /** The settings that `plan --load` loads. Their files count as changed, so that daemons read them. */
   readonly loaded: readonly UnloadedSetting[];
-  /** It is a change of `plan --load`, even if there is nothing to load. */
+  /** The operator has asked for that with `--load`, even if there is nothing to load. */
   readonly isLoad: boolean;
   /** How the edits differ from what the change file asks. It has no bearing on the verdict. */
   readonly remarks: readonly string[];
@@ -102,6 +104,7 @@ export const NO_DETAILS: ChangeDetails = {
   unloaded: { before: [], after: [] },
   loaded: [],
   isLoad: false,
+  heldPaths: [],
   remarks: [],
   caveats: [],
 };

@@ -14,7 +14,7 @@ export function joinLive(live: Network, files: Network, state: Snapshot = live.s
   const booted = deriveSeeded(read.snapshot, { configurations, fleet });
   const joined = fillUnread(read, fleet, booted.snapshot);
   const collected = sourcesOf(live);
-  const settled = findSettledHosts(read.snapshot, booted.snapshot);
+  const settled = findSettledHosts(read.snapshot, booted.snapshot, configurations);
   const dropped = new Set(settled.flatMap(({ unmodelled }) => unmodelled.filter(({ unread }) => unread)));
   const ofFiles = files.issues.filter((issue) => isOfFiles(issue) && !dropped.has(issue));
   return {

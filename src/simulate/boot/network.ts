@@ -1,6 +1,7 @@
 import { type MaskedTree, maskTree, originalColumn, SECRET_MARK } from "#formats/secrets/index.js";
 import {
   attempt,
+  type ComparedFiles,
   type ConfigurationTree,
   cached,
   err,
@@ -47,6 +48,8 @@ export interface Network {
   readonly balancers?: Balancers;
   /** Missing if there are none, or if the command does not need them. */
   readonly vrrp?: readonly VrrpInstance[];
+  /** How the hosts' own config files compare; missing if the command does not need them. */
+  readonly heldFiles?: ComparedFiles;
   /** The snapshot directory that the state was read from; missing if it is derived from files. */
   readonly directory?: string;
   /** The inputs that this directory has for no host. They concern only what a plan covers. */

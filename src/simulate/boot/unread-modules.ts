@@ -38,9 +38,15 @@ export function withDeclarationHint(fleet: Fleet, configurations: Configurations
 }
 
 /** The hosts with unread modules whose live state shows nothing but what was read. */
-export function findSettledHosts(live: Snapshot, booted: Snapshot): readonly Host[] {
+export function findSettledHosts(
+  live: Snapshot,
+  booted: Snapshot,
+  configurations: ReadonlyMap<HostId, HostConfiguration>,
+): readonly Host[] {
   return [...booted.hosts.values()].filter((files) => {
     const host = files.unmodelled.some(({ unread }) => unread) ? live.hosts.get(files.id) : undefined;
-    return host !== undefined && !isUnread(host) && matchesFiles(host, files);
+    const configuration = configurations.get(files.id);
+    if (host === undefined || configuration === undefined || isUnread(host)) return false;
+    return matchesFiles(host, { configuration, booted: files });
   });
 }

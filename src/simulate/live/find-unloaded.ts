@@ -18,6 +18,7 @@ import { FAMILIES, IPV4 } from "#model/ip/index.js";
 import { findUnusedServers } from "./unloaded-dns.js";
 import type { FoundSetting, UnloadedSetting } from "./unloaded-setting.js";
 import { compareStack, inFamily, isReady } from "./unloaded-stack.js";
+import { findSetMacs } from "./use-live-macs.js";
 
 /** A host's config files, and the result of a cold boot from them. */
 export interface BootedFiles {
@@ -35,6 +36,7 @@ export function findUnloaded(live: Host, { configuration, booted }: BootedFiles)
   const families = live.ipv6 && booted.ipv6 ? FAMILIES : [IPV4];
   const found = [
     ...lines.flatMap((line) => compareLink(line, live, booted) ?? []),
+    ...findOtherMacs(live, { configuration, booted }),
     ...findStoppedLinks(live, { configuration, booted }),
     ...findMissingLeases(live, configuration),
     ...findUnusedServers(live, configuration),
@@ -102,6 +104,22 @@ function nameLinkSetting(operation: Operation, live: Host, booted: Host): Named 
     case "link-up":
       return isDue("isUp", true) ? { setting: `\`${link}\` up`, subject: ["up", link] } : null;
   }
+}
+
+/** A bond gives its ports its own address, whatever their files say. */
+function findOtherMacs(live: Host, { configuration, booted }: BootedFiles): readonly FoundSetting[] {
+  return [...findSetMacs(configuration)].flatMap(([name, mac]) => {
+    const [held, stated] = [live, booted].map(({ links }) => links.find((link) => link.name === name));
+    if (!held?.mac || held.mac === mac || stated?.mac !== mac || !isReady(live, booted, held.name)) return [];
+    if (held.master !== null && linkOf(live, held.master)?.type.kind === "bond") return [];
+    const line = configuration.steps.findLast(({ operation }) =>
+      operation.kind === "link-add"
+        ? operation.link.name === name
+        : operation.kind === "link-mac" && operation.link === name,
+    );
+    const setting = `the MAC address \`${mac}\` on \`${name}\``;
+    return [{ setting, subject: ["mac", name, mac], source: line?.source ?? null, operations: [] }];
+  });
 }
 
 /** netifd stops an interface that its file disables or lacks. Other daemons leave it alone, unless a line takes it down. */

@@ -57,11 +57,12 @@ function compareAddresses(live: Host, stated: readonly Address[], booted: Host):
       setting: `the address \`${addressText(address)}\``,
       subject: ["address", addressText(address)],
       source: address.source,
+      // The kernel removes an interface's routes with its last address, so the new one comes first.
       operations: [
+        { kind: "address-add", address },
         ...live.addresses
           .filter((old) => old.link === address.link && old.ip === address.ip && !kept.has(addressText(old)))
           .map(({ link, ip, length, peer }) => ({ kind: "address-delete", link, ip, length, peer }) as const),
-        { kind: "address-add", address },
       ],
     }));
 }

@@ -82,7 +82,8 @@ function liveMacOf({ name, master }: Link, live: ReadonlyMap<string, Link>): Mac
 }
 
 /** By the name of the link. */
-function findSetMacs(configuration: HostConfiguration | undefined): ReadonlyMap<string, Mac> {
+/** The MAC addresses that a host's files set, by interface. */
+export function findSetMacs(configuration: HostConfiguration | undefined): ReadonlyMap<string, Mac> {
   const set = (configuration?.steps ?? []).flatMap(({ operation }) => {
     if (operation.kind === "link-mac") return [[operation.link, operation.mac] as const];
     const { name = "", mac = null } = operation.kind === "link-add" ? operation.link : {};

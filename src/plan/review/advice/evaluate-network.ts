@@ -6,12 +6,12 @@ import type { Network } from "#simulate/boot/index.js";
 /** The findings for a network, with locations that can be opened from here, and with untested advice. */
 export function evaluateNetwork(network: Network, before?: Network, rules = RULES): readonly Finding[] {
   const { fleet, configurations, issues, placeOf, measurement, balancers, booted = null } = network;
-  const { vrrp } = network;
+  const { vrrp, heldFiles } = network;
   const snapshot = before === undefined ? network.snapshot : withOwnAddressesFirst(network, before);
   const measured = measurement === undefined ? {} : { measurement };
   const current = before === undefined ? {} : { today: before.snapshot };
   const input = buildCheckInput(
-    { snapshot, fleet, configurations, issues, booted, balancers, vrrp, ...measured, ...current },
+    { snapshot, fleet, configurations, issues, booted, balancers, vrrp, heldFiles, ...measured, ...current },
     buildStraightEvaluator,
   );
   return runChecks(input, rules).map((finding) => ({

@@ -1,5 +1,14 @@
 import type { Finding } from "#checks/index.js";
-import { daemonsOf, type Host, type HostId, hostId, isNetworkTool, type LinkName } from "#model/index.js";
+import {
+  daemonsOf,
+  type Host,
+  type HostId,
+  hostId,
+  isNetworkTool,
+  type LinkName,
+  ownerOfRule,
+} from "#model/index.js";
+import { familyOf } from "#model/ip/index.js";
 import { fewQuoted } from "#model/text/index.js";
 import {
   type Caveat,
@@ -9,8 +18,13 @@ import {
   type PlanFile,
 } from "#plan/file/index.js";
 import { findOpenedFiles, type Network, type OpenedChange } from "#simulate/boot/index.js";
-import { adviseOnUnloaded, nameOfUnloaded, type UnloadedSetting } from "#simulate/live/index.js";
-import { findUnstated } from "./unstated-settings.js";
+import {
+  adviseOnUnloaded,
+  findUnstated,
+  nameOfUnloaded,
+  type UnloadedSetting,
+  type UnstatedSetting,
+} from "#simulate/live/index.js";
 
 /** What the reloads of a plan would do beyond the plan. */
 export interface ReviewedReloads {
@@ -65,8 +79,33 @@ function describeUnstated(
     const live = snapshot.hosts.get(id);
     const files = booted?.hosts.get(id);
     const unstated = live === undefined || files === undefined ? [] : findUnstated(live, files);
-    return unstated.length === 0 ? [] : [{ kind: "request", message: describe(id, fewQuoted(unstated)) }];
+    const texts = [...new Set(unstated.filter(isLostInReload).map(({ text }) => text))];
+    return texts.length === 0 ? [] : [{ kind: "request", message: describe(id, fewQuoted(texts)) }];
   });
+}
+
+/**
+ * Whether a host may lose a setting when its files are loaded. Single addresses are virtual ones, which their holder restores, and the
+ * host itself restores routes that were added by hand. Tailscale restores its rules; wgengine/router, onIPRuleDeleted.
+ */
+export function isLostInReload(unstated: UnstatedSetting): boolean {
+  const { live, booted } = unstated;
+  const isConfigured = (name: LinkName | null): boolean =>
+    booted.addresses.some(({ link, source }) => link === name && source !== null);
+  switch (unstated.kind) {
+    case "address":
+      return (
+        isConfigured(unstated.address.link) && unstated.address.length < familyOf(unstated.address.ip).bits
+      );
+    case "route":
+      return (
+        !live.hasGuessedProtocols && unstated.route.protocol === "static" && isConfigured(unstated.route.link)
+      );
+    case "rule":
+      return ownerOfRule(unstated.rule, live) !== "VPN";
+    case "mtu":
+      return false;
+  }
 }
 
 /** The hosts whose network daemon reads its files during the plan. */

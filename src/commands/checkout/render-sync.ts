@@ -90,7 +90,7 @@ function describeFiles({ folder }: SyncRequest, { files, isWritten }: SyncResult
     ...about(
       "edited",
       (names) =>
-        `Next: Merge the change into ${names} by hand, because you have other edits there. The old and new texts are in \`${folder.path}/checkout.json\`.`,
+        `Next: Merge the change into ${names} by hand, because your version differs from the one that the run has edited. The old and new texts are in \`${folder.path}/checkout.json\`. To take the hosts' version, run \`pointsman sync\`.`,
     ),
   ];
 }

@@ -1,20 +1,13 @@
-import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { describe, expect, it, onTestFinished } from "vitest";
-import { SECRET_MARK } from "#formats/secrets/index.js";
+import { expect, it, onTestFinished } from "vitest";
 import { parseSurvey } from "#hosts/discover/index.js";
 import { hostId, need, sha256Of } from "#model/index.js";
-import { loadFleet } from "#workspace/index.js";
+import { loadFleet, SHARED_FINDINGS } from "#workspace/index.js";
 import { writeFiles } from "../../../test/cli/snapshot-files.js";
-import { findKnownFindings, renderFindings, SHARED_FINDINGS } from "../init/findings.js";
-import {
-  findConflicts,
-  findUnlisted,
-  keepCopied,
-  refreshCopies,
-  type SurveyedCopies,
-} from "./refresh-copies.js";
+import { renderFindings } from "../init/findings.js";
+import { findUnlisted, keepCopied, type SurveyedCopies } from "./surveyed-copies.js";
 
 const AT = "/etc/netplan/50-lan.yaml";
 const PATH = `hosts/n1${AT}`;
@@ -35,47 +28,6 @@ function arrange(copied: Text, own: Text, held: Text, more = ""): SurveyedCopies
   const files = new Map([["/etc/hosts", ""], ...(held === null ? [] : [[AT, held] as const])]);
   return { folder, known, surveys: new Map([[hostId("n1"), { ...said, files }]]) };
 }
-
-async function textAfterRefresh(copies: SurveyedCopies): Promise<Text> {
-  await refreshCopies(copies);
-  const file = join(copies.folder, PATH);
-  return existsSync(file) ? readFileSync(file, "utf8") : null;
-}
-
-describe("A copy of a host's file", () => {
-  it.each([
-    ["follows an edit on the host", ["a", "a", "b", "b"]],
-    ["is added with a new file of the host", [null, null, "b", "b"]],
-    ["comes back if it was deleted", ["a", null, "a", "a"]],
-    ["goes with the host's file", ["a", "a", null, null]],
-    ["keeps an edit that the host does not have", ["a", "mine", "a", "mine"]],
-    ["keeps an edit that the host has too", ["a", "b", "b", "b"]],
-  ] as const)("%s", async (_, [copied, own, held, wanted]) => {
-    const copies = arrange(copied, own, held);
-    expect(findConflicts(copies)).toEqual([]);
-    expect(await textAfterRefresh(copies)).toBe(wanted);
-    expect(findKnownFindings(copies.folder)?.digests[PATH]).toBe(held === null ? undefined : sha256Of(held));
-  });
-
-  it.each([
-    ["edited on both sides", "a", "mine", "b"],
-    ["created on both sides", null, "mine", "b"],
-    ["edited here and deleted there", "a", "mine", null],
-  ])("is a conflict if it was %s", (_, copied, own, held) => {
-    expect(findConflicts(arrange(copied, own, held))).toEqual([PATH]);
-  });
-
-  it("stays if this login may not read the host's file", async () => {
-    expect(await textAfterRefresh(arrange("a", "a", null, "unreadable /etc/netplan\n"))).toBe("a");
-  });
-
-  it("keeps a secret that the operator has filled in", async () => {
-    const text = (secret: string, mtu: number): string => `password: ${secret}\nmtu: ${mtu}\n`;
-    const copies = arrange(text(SECRET_MARK, 1500), text("hunter22", 1500), text(SECRET_MARK, 9000));
-    expect(findConflicts(copies)).toEqual([]);
-    expect(await textAfterRefresh(copies)).toBe(text("hunter22", 9000));
-  });
-});
 
 it("A host's new config file needs `init` only if the fleet file does not lead to it", () => {
   const copies = arrange(null, null, "network: {}\n");

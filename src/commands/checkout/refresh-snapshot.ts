@@ -9,14 +9,15 @@ import {
   type RunFolder,
 } from "#apply/prepare/index.js";
 import { closeAfter } from "#hosts/collect/index.js";
-import { copyOf, type HostSurvey } from "#hosts/discover/index.js";
+import type { HostSurvey } from "#hosts/discover/index.js";
 import { inParallel, type SessionOf } from "#hosts/probe/index.js";
-import { type Fleet, type HostId, hostId, loginsOf, ok, sha256Of } from "#model/index.js";
+import { type Fleet, type HostId, hostId, loginsOf, ok } from "#model/index.js";
 import { writeOutputTree } from "#output/terminal/index.js";
 import { lastingStepsOf, type ReadPlan } from "#plan/file/index.js";
 import { type AppliedFiles, newSnapshotFolder, renderAppliedFiles } from "#workspace/index.js";
 import { collectFrom, isComplete } from "../collect/collect.js";
 import { askMachine } from "../init/machine.js";
+import { recordFiles } from "./record-files.js";
 
 interface RefreshRequest {
   readonly folder: RunFolder;
@@ -52,16 +53,28 @@ export async function refreshSnapshot(
         ({ host, outcome }) => outcome !== "not-reached" || changed.includes(host),
       ),
     });
-    return ok(
-      isUsable ? { collected, surveys: await surveyHosts(sessionOf, isSurveyed ? changed : []) } : null,
-    );
+    if (!isUsable) return ok(null);
+    const surveys = await surveyHosts(sessionOf, isSurveyed ? changed : []);
+    const hosts = collected.hosts.flatMap(({ host, outcome }) => (outcome === "whole" ? host : []));
+    const { files } = await recordFiles({
+      fleet,
+      fleetFile,
+      sessionOf,
+      hosts,
+      surveys,
+      earlier: applied.files ?? [],
+    });
+    return ok({ collected, surveys, files });
   });
   if (!answers.ok || answers.value === null) return { directory: null, surveys: new Map() };
-  const { collected, surveys } = answers.value;
-  const held = { ...applied, digests: followSurveys(applied.digests, surveys) };
-  await writeOutputTree(directory, new Map([...collected.files, ...renderAppliedFiles(held)]), {
-    tree: dirname(fleetFile),
-  });
+  const { collected, surveys, files } = answers.value;
+  await writeOutputTree(
+    directory,
+    new Map([...collected.files, ...renderAppliedFiles({ ...applied, files })]),
+    {
+      tree: dirname(fleetFile),
+    },
+  );
   await passSecond(startMs);
   return { directory, surveys };
 }
@@ -70,17 +83,6 @@ export async function refreshSnapshot(
 export async function findFreeSnapshotFolder(fleetFile: string): Promise<string> {
   if (existsSync(newSnapshotFolder(fleetFile, Date.now()))) await passSecond(Date.now());
   return newSnapshotFolder(fleetFile, Date.now());
-}
-
-/** A run also writes files of which its plan has no digest, such as `/etc/hosts`. */
-function followSurveys(
-  digests: AppliedFiles["digests"],
-  surveys: RefreshedSnapshot["surveys"],
-): AppliedFiles["digests"] {
-  const seen = [...surveys].flatMap(([host, { files }]) =>
-    [...files].map(([at, text]) => [copyOf(host, at), sha256Of(text)] as const),
-  );
-  return { ...digests, ...Object.fromEntries(seen.filter(([path]) => path in digests)) };
 }
 
 function findChangedHosts(plan: ReadPlan["plan"]): readonly HostId[] {

@@ -39,7 +39,7 @@ async function afterRun(down: readonly string[]) {
   saveSnapshot(folder, "second", down, "held");
   writeFiles(
     join(folder, "second"),
-    Object.fromEntries(renderAppliedFiles({ digests, unsynced: [], behind })),
+    Object.fromEntries(renderAppliedFiles({ digests, unsynced: [], files: behind })),
   );
   return { folder, run, behind };
 }
@@ -47,16 +47,23 @@ async function afterRun(down: readonly string[]) {
 describe("A host that was left out of edited files", () => {
   it("is recorded with its old text until the run is rolled back", async () => {
     const { run, behind } = await afterRun([]);
-    expect(behind).toEqual([{ host: "a2", path: "a2/10-lan.network", run: "r1", text: nodeFile(22) }]);
-    expect(listBehind({ ...run, end: "before" }, behind)).toEqual([]);
+    expect(behind).toMatchObject([{ host: "a2", path: "a2/10-lan.network", run: "r1", text: nodeFile(22) }]);
+    expect(listBehind({ ...run, end: "before" }, behind).filter((file) => file.run)).toEqual([]);
   });
 
-  it.each([".", "new"])("is all that the next plan from `%s` changes", async (from) => {
+  it.each(["held", "new"])("is all that the next plan from `%s` changes", async (from) => {
     const { folder } = await afterRun([]);
     const { files, phases } = await plan(folder, "second", from);
     expect(files).toMatchObject([{ host: "a2", before: sha256Of(nodeFile(22)) }]);
     expect(phases).toMatchObject([{ steps: [{ host: "a2" }] }]);
     expect((await runHere(folder, ["prove", "plan.json", "--fleet", "pointsman.yaml"])).code).toBe(0);
+  });
+
+  it("is read from a snapshot of release 0.4.0 too", async () => {
+    const { folder } = await afterRun([]);
+    const behind = [{ host: "a2", path: "a2/10-lan.network", run: "r1", text: nodeFile(22) }];
+    writeFiles(folder, { "second/applied.json": JSON.stringify({ digests: {}, unsynced: [], behind }) });
+    expect((await plan(folder, "second", "new")).files).toMatchObject([{ host: "a2" }]);
   });
 
   it("stops no later plan while it stays down", async () => {
@@ -82,10 +89,10 @@ describe("A host that was left out of a file that only a guarded step writes", (
     const read = need(loadPlan(join(folder, "plan.json")));
     const fleetFile = join(folder, "pointsman.yaml");
     const behind = listBehind({ folder: { runId: "r1" }, read, end: "after", fleetFile });
-    expect(behind).toEqual([{ host: "a2", path: pathOf("a2"), run: "r1", text: conf(51) }]);
+    expect(behind).toMatchObject([{ host: "a2", path: pathOf("a2"), run: "r1", text: conf(51) }]);
     saveSnapshot(folder, "second", []);
     expect(await plan(folder, "second", "new")).toMatchObject({ result: "nothing-to-do" });
-    const applied = renderAppliedFiles({ digests: {}, unsynced: [], behind });
+    const applied = renderAppliedFiles({ digests: {}, unsynced: [], files: behind });
     writeFiles(join(folder, "second"), Object.fromEntries(applied));
     const { guarded } = await plan(folder, "second", "new", "--guarded");
     expect(guarded.batches.flat()).toMatchObject([{ host: "a2" }]);

@@ -1,12 +1,7 @@
 import { join } from "node:path";
 import { writeOutputFile } from "#output/terminal/index.js";
-import {
-  findLastFindings,
-  findSharedFindings,
-  type InitFindings,
-  renderFindings,
-  SHARED_FINDINGS,
-} from "../init/findings.js";
+import { SHARED_FINDINGS } from "#workspace/index.js";
+import { findLastFindings, findSharedFindings, type InitFindings, renderFindings } from "../init/findings.js";
 
 /** Adds what a run changed to the findings that exist. The shared ones hold no states. `removed`: deleted copies. */
 export async function updateFindings(

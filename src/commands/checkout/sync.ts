@@ -8,18 +8,20 @@ import {
 } from "#apply/prepare/index.js";
 import { writeFile } from "#disk/index.js";
 import { type FleetChange, openFleetFile } from "#hosts/discover/index.js";
-import { type Fleet, isSpareNic, type Port, type Segment, sha256Of } from "#model/index.js";
+import { distinctBy, type Fleet, isSpareNic, type Port, type Segment, sha256Of } from "#model/index.js";
 import { addOutputFiles, orFail } from "#output/terminal/index.js";
 import type { ReadPlan } from "#plan/file/index.js";
 import {
   type AppliedFiles,
   FLEET_FILE,
   findWorkingState,
+  inheritApplied,
   openTree,
   readAppliedFiles,
   realPlace,
 } from "#workspace/index.js";
 import { findKnownFindings } from "../init/findings.js";
+import { findRewritten } from "./adopt-drift.js";
 import { findMovedLogins, type MovedLogin } from "./follow-addresses.js";
 import { findStaleCopies, recordRun } from "./follow-hosts.js";
 import { followRenames, withRenamedPorts } from "./follow-renames.js";
@@ -56,12 +58,11 @@ const SYNCED = "synced";
 
 /** Brings config files, fleet file and snapshot in line with a run. Throws a `CommandFailure` if a file cannot be read or written. */
 export async function syncCheckout(request: SyncRequest): Promise<SyncResult> {
-  const { folder, read, end, hosts, fleet, fleetFile, writes } = request;
+  const { folder, read, end, hosts, fleet, fleetFile } = request;
   const note = readCheckoutNote(folder);
   const directory = note?.directory ?? dirname(fleetFile);
   const isHome = realPlace(directory) === realPlace(dirname(fleetFile));
-  const isWritten =
-    writes === "all" || (writes === "home" && isHome) || existsSync(join(folder.path, SYNCED));
+  const isWritten = mayWrite(request, isHome);
   const files = note === null ? [] : compareFiles(note, end);
   if (isWritten) await writeBehind(folder, directory, files);
   const logins =
@@ -82,11 +83,18 @@ export async function syncCheckout(request: SyncRequest): Promise<SyncResult> {
     isFromInit,
   );
   const surveyed = { directory, plan: read.plan, end, surveys: refreshed.surveys };
-  const stale = findStaleCopies(surveyed).filter(({ path }) => !files.some((file) => file.path === path));
+  const rewritten = findRewritten(request, isHome ? refreshed.directory : null);
+  const stale = distinctBy([...findStaleCopies(surveyed), ...rewritten], ({ path }) => path).filter(
+    ({ path }) => !files.some((file) => file.path === path),
+  );
   if (isWritten) await writeBehind(folder, directory, stale);
   if (isFromInit && refreshed.directory !== null)
     await recordRun(surveyed, { old: last.directory, now: refreshed.directory });
   return { ...result, files: [...files, ...stale].map(placed), snapshot: { directory: refreshed.directory } };
+}
+
+function mayWrite({ writes, folder }: SyncRequest, isHome: boolean): boolean {
+  return writes === "all" || (writes === "home" && isHome) || existsSync(join(folder.path, SYNCED));
 }
 
 async function writeBehind(
@@ -182,7 +190,6 @@ function describeApplied(
   last: AppliedFiles | null,
 ): AppliedFiles {
   const { folder, read, end } = request;
-  const leftOut = listBehind(request, last?.behind);
   const digests = Object.fromEntries(read.plan.files.map((file) => [file.path, file[end]]));
   // Files that are in line by now need no entry.
   const behind = new Set(note && compareFiles(note, end).map(({ path }) => path));
@@ -198,7 +205,7 @@ function describeApplied(
     }));
   return {
     digests: { ...last?.digests, ...digests },
-    ...(leftOut.length > 0 && { behind: leftOut }),
+    files: listBehind(request, inheritApplied(request.fleetFile).files),
     unsynced: [...(last?.unsynced ?? []).filter(({ path }) => !isOurs(path)), ...unsynced],
   };
 }

@@ -1,0 +1,153 @@
+import { keepComments } from "#formats/editing/index.js";
+import { maskSecrets, matchCopy } from "#formats/secrets/index.js";
+import { copyOf, type HostSurvey } from "#hosts/discover/index.js";
+import { inParallel, type SessionOf } from "#hosts/probe/index.js";
+import {
+  attempt,
+  type ConfigurationTree,
+  type Fleet,
+  type FleetHost,
+  groupBy,
+  type HostId,
+  isNetworkEntry,
+  ok,
+  overlayTree,
+} from "#model/index.js";
+import { listHostFiles } from "#plan/file/index.js";
+import { findPathInTree, listPlacedFiles, type PlacedFile } from "#plan/guarded/index.js";
+import { digestOfText, type HeldFile, maskedText, openTree } from "#workspace/index.js";
+import { readFiles } from "./read-files.js";
+import { keepCopied } from "./surveyed-copies.js";
+
+/** Whose config files are read for a new snapshot, and what is known of them. */
+export interface FilesRequest {
+  readonly fleet: Fleet;
+  readonly fleetFile: string;
+  readonly sessionOf: SessionOf;
+  /** The hosts that answer. */
+  readonly hosts: readonly HostId[];
+  /** They show the files that the checkout does not have. */
+  readonly surveys: ReadonlyMap<HostId, HostSurvey>;
+  /** What the last snapshot knew. It stands for each file that is not read now. */
+  readonly earlier: readonly HeldFile[];
+}
+
+/** The config files that the hosts have. */
+export interface RecordedFiles {
+  readonly files: readonly HeldFile[];
+  /** The checkout's files that were not read on a host that answers, as a login without root's permissions may not. */
+  readonly unread: readonly string[];
+}
+
+/** Reads the hosts' versions of the checkout's files, and the files that hosts have beside them. Secrets are masked here. */
+export async function recordFiles(request: FilesRequest): Promise<RecordedFiles> {
+  const { fleet, fleetFile, hosts, earlier } = request;
+  const tree = openTree(fleetFile);
+  const placed = tree.ok ? attempt(() => ok(listPlacedFiles(fleet, tree.value))) : tree;
+  if (!tree.ok || !placed.ok) return { files: earlier, unread: [] };
+  const [placesOf, earlierOf] = [groupBy(placed.value, hostOf), groupBy(earlier, hostOf)];
+  // Without a login of its own, the `operator` is another machine for each colleague.
+  const asked = fleet.hosts.filter(
+    ({ id, ssh }) => hosts.includes(id) && (id !== fleet.operator || ssh !== null),
+  );
+  const surveys = keepCopied(request.surveys, fleet);
+  const read = await inParallel(asked, 16, (host) =>
+    recordHost(
+      { ...request, surveys },
+      {
+        host,
+        tree: tree.value,
+        placed: placesOf.get(host.id) ?? [],
+        earlier: earlierOf.get(host.id) ?? [],
+      },
+    ),
+  );
+  const ofOthers = earlier.filter(
+    ({ host }) => !asked.some(({ id }) => id === host) && fleet.hosts.some(({ id }) => id === host),
+  );
+  const isRead = new Set(read.flat().flatMap(({ host, path, isOld }) => (isOld ? [] : `${host} ${path}`)));
+  const unread = asked
+    .flatMap(({ id }) => placesOf.get(id) ?? [])
+    .filter(({ host, path }) => !isRead.has(`${host} ${path}`));
+  return { files: [...read.flat(), ...ofOthers], unread: [...new Set(unread.map(({ path }) => path))] };
+}
+
+function hostOf({ host }: { readonly host: string }): string {
+  return host;
+}
+
+interface HostFiles {
+  readonly host: FleetHost;
+  readonly tree: ConfigurationTree;
+  readonly placed: readonly PlacedFile[];
+  readonly earlier: readonly HeldFile[];
+}
+
+async function recordHost(
+  { sessionOf, surveys }: FilesRequest,
+  files: HostFiles,
+): Promise<readonly HeldFile[]> {
+  const { host, tree, placed, earlier } = files;
+  const places = new Map([
+    ...earlier.flatMap(({ path, at }) => (at === undefined ? [] : [[path, at] as const])),
+    ...findNewPlaces(files, surveys.get(host.id)),
+    ...placed.map(({ path, at }) => [path, at] as const),
+  ]);
+  const texts = await readFiles(sessionOf, host.id, [...new Set(places.values())]);
+  const read = [...places].flatMap(([path, at]) => {
+    const own = texts.get(at);
+    const last = earlier.find((file) => file.path === path);
+    return own === undefined ? [] : [describeFile({ host: host.id, path, at }, own, { tree, last })];
+  });
+  const network = listNetworkFiles(
+    host,
+    overlayTree(tree, new Map(read.map(({ path, text }) => [path, text]))),
+  );
+  // A repository may name its files otherwise than the host does. Their absence is then no news.
+  const isLocated = read.some(({ path }) => network.has(path)) || listNetworkFiles(host, tree).size === 0;
+  const kept = read.flatMap((file): readonly HeldFile[] => {
+    const isListed = tree.read(file.path) !== null;
+    if (file.text === null) return isListed && isLocated ? [file] : [];
+    return [isListed || network.has(file.path) ? file : { ...file, isUnlisted: true }];
+  });
+  return [...kept, ...earlier.filter(({ path }) => !read.some((file) => file.path === path))];
+}
+
+/** Where the checkout would have the files of a survey that it lacks: beside their like, or where `init` copies them. */
+function findNewPlaces(
+  { host, tree, placed }: HostFiles,
+  survey: HostSurvey | undefined,
+): readonly (readonly [path: string, at: string])[] {
+  const known = new Set(placed.map(({ at }) => at));
+  return [...(survey?.files ?? [])].flatMap(([at, text]) => {
+    const copy = copyOf(host.id, at);
+    if (known.has(at) || tree.read(copy) !== null) return [];
+    return [[findPathInTree(host, tree, { at, text }) ?? copy, at] as const];
+  });
+}
+
+function listNetworkFiles(host: FleetHost, tree: ConfigurationTree): ReadonlySet<string> {
+  const files = listHostFiles(host, tree).filter((file) => isNetworkEntry(file) && file.at !== null);
+  return new Set(files.map(({ path }) => path));
+}
+
+/** A run keeps the host's own comments and secrets, so a file that differs only in those is recorded as the text that is known. */
+function describeFile(
+  place: PlacedFile,
+  own: string | null,
+  { tree, last }: { readonly tree: ConfigurationTree; readonly last: HeldFile | undefined },
+): HeldFile {
+  const { path, at } = place;
+  const masked = own === null ? null : maskSecrets(path, maskSecrets(at, own));
+  const isSame = (copy: string | null): boolean =>
+    own === null || masked === null || copy === null
+      ? own === copy
+      : matchCopy(path, own, copy) !== null ||
+        [own, masked].some((text) => keepComments(path, { copy, own: text, planned: copy }) !== null);
+  const wanted = maskedText(tree, path);
+  if (isSame(tree.read(path))) return { ...place, text: wanted, agreed: digestOfText(wanted) };
+  const agreed = last?.agreed === undefined ? {} : { agreed: last.agreed };
+  if (isSame(wanted)) return { ...place, text: wanted, ...agreed, hasOtherSecret: true };
+  if (last === undefined || !isSame(last.text)) return { ...place, text: masked, ...agreed };
+  return { ...place, text: last.text, ...agreed, ...(last.run !== undefined && { run: last.run }) };
+}

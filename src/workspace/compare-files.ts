@@ -1,0 +1,145 @@
+import { readFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { z } from "zod";
+import {
+  attempt,
+  type ConfigurationTree,
+  type Fleet,
+  groupBy,
+  hasDigest,
+  hostId,
+  type OtherFile,
+  ok,
+  tryParseJson,
+  tryRead,
+} from "#model/index.js";
+import { listPlacedFiles } from "#plan/guarded/index.js";
+import { digestOfText, maskedDigest, readAppliedFiles } from "./applied-files.js";
+import { askGit } from "./git-command.js";
+import { listHeldFiles } from "./held-files.js";
+import { openTree } from "./tree-reference.js";
+
+/** The findings that are committed with the fleet file. They let a checkout without snapshots tell edits from what `init` wrote. */
+export const SHARED_FINDINGS = ".pointsman-found.json";
+
+/** Config files that say what should be, and a snapshot of the hosts that should have them. */
+export interface WantedFiles {
+  readonly fleetFile: string;
+  readonly fleet: Fleet;
+  readonly tree: ConfigurationTree;
+  /** The commit that the files are at, or are edits of. Defaults to the one that is checked out. */
+  readonly commit?: string | undefined;
+  readonly snapshot: string;
+}
+
+/** A host's file that differs from the wanted one. */
+export interface ComparedFile extends OtherFile {
+  /** Of the host's file; null if it has none. */
+  readonly digest: string | null;
+  /** The digests that the host's file is known to have had. */
+  readonly known: readonly (string | null)[];
+}
+
+type Difference = Omit<ComparedFile, "isDrift"> & { readonly hasOtherSecret?: true };
+
+/**
+ * Lists the files of which hosts have another version, and tells for each which side has changed. A host is merely behind if it has a
+ * version that the checkout has moved on from. Anything else is drift: a hand edit, another tool's work, or a colleague's commit.
+ */
+export function compareHeldFiles(wanted: WantedFiles): readonly ComparedFile[] {
+  const differences = listDifferences(wanted);
+  if (differences.length === 0) return [];
+  const versionsIn = (...range: readonly string[]) => listVersions(wanted.fleetFile, range, differences);
+  const { commit = "HEAD" } = wanted;
+  const [earlier, elsewhere] = [versionsIn(commit), versionsIn("--all", "--not", commit)];
+  return differences.map(({ hasOtherSecret, ...file }) => {
+    const { path, digest, known } = file;
+    const drift = { ...file, isDrift: true };
+    if (hasOtherSecret) return drift;
+    if (isBehind(file, maskedDigest(wanted.tree, path), earlier(path))) return { ...file, isDrift: false };
+    for (const version of elsewhere(path))
+      if (version.digest === digest && digest !== null) return { ...drift, commit: version.commit };
+    return { ...file, isDrift: known.length === 0 ? digest !== null : !known.includes(digest) };
+  });
+}
+
+/** A host that has gone back to a version before the last one that it is known to have had is not merely behind. */
+function isBehind(
+  { digest, known }: Difference,
+  wanted: string | null,
+  earlier: Iterable<FileVersion>,
+): boolean {
+  if (known.includes(wanted)) return false;
+  for (const version of earlier) {
+    if (version.digest === digest) return true;
+    if (known.includes(version.digest)) return false;
+  }
+  return false;
+}
+
+function listDifferences({ fleetFile, fleet, tree, snapshot }: WantedFiles): readonly Difference[] {
+  const held = listHeldFiles(snapshot, fleet);
+  const applied = readAppliedFiles(snapshot);
+  const shared = readSharedDigests(dirname(fleetFile));
+  const knownOf = (path: string, ...more: readonly (string | null | undefined)[]) =>
+    [shared[path], ...more].filter((digest) => digest !== undefined);
+  const read = held
+    .filter(({ isUnlisted }) => !isUnlisted)
+    .map(({ host, path, at = path, text, agreed, hasOtherSecret }) => ({
+      ...{ host: hostId(host), path, at, digest: digestOfText(text), known: knownOf(path, agreed) },
+      ...(hasOtherSecret && { hasOtherSecret }),
+    }));
+  // A login that may not read a file knows only what runs have written.
+  const paths = new Set(applied?.files?.map(({ path }) => path));
+  const written = Object.entries(applied?.digests ?? {}).filter(([path]) => !paths.has(path));
+  const places = groupBy(written.length === 0 ? [] : listPlacedFiles(fleet, tree), ({ path }) => path);
+  const unread = written.flatMap(([path, digest]) =>
+    hasDigest(tree.read(path), digest)
+      ? []
+      : (places.get(path) ?? []).map((place) => ({ ...place, digest, known: knownOf(path) })),
+  );
+  return [...read, ...unread]
+    .filter((file) => "hasOtherSecret" in file || maskedDigest(tree, file.path) !== file.digest)
+    .map((file) => ({ ...file, change: changeOf(file.digest, tree.read(file.path)) }));
+}
+
+function changeOf(digest: string | null, wanted: string | null): OtherFile["change"] {
+  if (digest === null) return "missing";
+  return wanted === null ? "extra" : "other";
+}
+
+const sharedSchema = z.object({ digests: z.record(z.string(), z.string()) });
+
+function readSharedDigests(folder: string): Readonly<Record<string, string>> {
+  const text = tryRead(() => readFileSync(join(folder, SHARED_FINDINGS), "utf8"));
+  return sharedSchema.safeParse(tryParseJson(text ?? "")).data?.digests ?? {};
+}
+
+/** A host whose file is older than this many commits to the files that differ has drifted, unless it is known to have had that version. */
+const MAX_COMMITS = 100;
+
+interface FileVersion {
+  readonly commit: string;
+  readonly digest: string | null;
+}
+
+/** The versions of each file in a range of commits, the newest first. Commits are opened only as far as a caller reads. */
+function listVersions(
+  fleetFile: string,
+  range: readonly string[],
+  files: readonly Pick<Difference, "path">[],
+): (path: string) => Iterable<FileVersion> {
+  const paths = [...new Set(files.map(({ path }) => `:(literal)${path}`))];
+  const words = ["rev-list", "--topo-order", `--max-count=${MAX_COMMITS}`, ...range, "--", ...paths];
+  const listed = attempt(() => ok(askGit(dirname(fleetFile), words)));
+  const commits =
+    listed.ok && listed.value.isDone ? listed.value.output.toString("utf8").match(/\w+/g) : null;
+  const trees = new Map<string, ReturnType<typeof openTree>>();
+  return function* (path) {
+    for (const commit of commits ?? []) {
+      const tree = trees.getOrInsertComputed(commit, () => openTree(fleetFile, `git:${commit}`));
+      const digest = tree.ok ? attempt(() => ok(maskedDigest(tree.value, path))) : tree;
+      if (digest.ok) yield { commit: commit.slice(0, 12), digest: digest.value };
+    }
+  };
+}
