@@ -12,7 +12,7 @@ groups:
           description: "`pointsman watch status` shows what is wrong. `pointsman diagnose` searches for the cause."
 
       - alert: PointsmanDrift
-        expr: pointsman_alarm{silenced="false", kind=~"address|route|rule|link|mtu|setting|neighbour"} == 1
+        expr: pointsman_alarm{silenced="false", kind=~"address|route|rule|link|mtu|setting|neighbour|file"} == 1
         labels:
           severity: warning
         annotations:

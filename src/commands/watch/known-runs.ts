@@ -88,6 +88,7 @@ function knownRunOf(recorded: RecordedRun, announced: AnnouncedParts, { clusters
       run: program.runId,
       phase: summary.phase,
       restarts,
+      writes: changed,
       stopsAll: isFullStop || hasNoSpare,
     },
     hosts: [...new Set(changed)],

@@ -28,7 +28,16 @@ export interface PostingWatch {
 const BROKEN = { alertname: "PointsmanNetworkBroken", severity: "critical" } as const;
 const DRIFT = { alertname: "PointsmanDrift", severity: "warning" } as const;
 const NOT_WATCHED = { alertname: "PointsmanHostNotWatched", severity: "warning" } as const;
-const DRIFT_KINDS: readonly AlarmKind[] = ["address", "route", "rule", "link", "mtu", "setting", "neighbour"];
+const DRIFT_KINDS: readonly AlarmKind[] = [
+  "address",
+  "route",
+  "rule",
+  "link",
+  "mtu",
+  "setting",
+  "neighbour",
+  "file",
+];
 
 /** Alertmanager gets all firing alerts with each post, so it catches up after its restart or ours. */
 export function postEvents(watch: PostingWatch): Post {

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { collectSnapshot, readCollected } from "#hosts/collect/index.js";
 import { askHost, type SessionOf } from "#hosts/probe/index.js";
-import { hostId, tellOwners } from "#model/index.js";
+import { hostId, sha256Of, tellOwners } from "#model/index.js";
 import { findDifferences, networkSightOf, type Sight } from "#monitor/watch/index.js";
 import { openNetwork, type TestNetwork } from "../../../test/observe/namespaces.js";
 import { ScanReader } from "./scan-reader.js";
@@ -59,6 +59,23 @@ describe.each(["full", "small"])("An inspection of the %s host", (host) => {
     expect(findDifferences(first.network.facts, (await scan(host)).network.facts)).toEqual([
       { subject: "setting net.ipv4.conf.e0.proxy_arp", wanted: "0", found: "1" },
     ]);
+  });
+});
+
+it("A network file has a stamp that follows its text, and that is no digest if the file is private", async () => {
+  const script = `mkdir -p /etc/netplan; cd /etc/netplan; echo a >open.yaml; echo a >closed.yaml; chmod 600 closed.yaml`;
+  const inRoot = (text: string) =>
+    askHost(sessionOf, hostId("small"), { script: text, words: [], timeoutMs: 60_000 });
+  await inRoot(script);
+  const { files } = await scan("small");
+  expect(files).toEqual({
+    "/etc/netplan/open.yaml": sha256Of("a\n"),
+    "/etc/netplan/closed.yaml": expect.stringMatching(/^2-\d+$/),
+  });
+  await inRoot("echo bb >/etc/netplan/closed.yaml; touch -d '2001-01-01 00:00' /etc/netplan/open.yaml");
+  expect((await scan("small")).files).toEqual({
+    ...files,
+    "/etc/netplan/closed.yaml": expect.stringMatching(/^3-/),
   });
 });
 

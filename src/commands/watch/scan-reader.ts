@@ -45,10 +45,11 @@ export class ScanReader {
     );
     if (!network.ok) return network;
     const [count = 0, limit = 0] = (files.get("connections") ?? "").split("\n").map(Number);
-    const health = files.get(HEALTH);
+    const [health, stamps] = [files.get(HEALTH), files.get("stamps")];
     return ok({
       network: network.value,
       arp: parseArpTable(files.get("arp") ?? ""),
+      ...(stamps !== undefined && { files: parseStamps(stamps) }),
       bootId: files.get("boot")?.trim() ?? "",
       // `parseHost` has written both.
       etcd: health === undefined ? null : JSON.parse(health),
@@ -83,6 +84,12 @@ export class ScanReader {
 
 const HEALTH = "etcd-health.json";
 const COMPONENTS = "components.json";
+
+/** Each line is a stamp, two spaces and a path, as `sha256sum` prints it. */
+function parseStamps(text: string): NonNullable<Sight["files"]> {
+  const rows = [...text.matchAll(/^(\S+) {2}(.+)$/gm)];
+  return Object.fromEntries(rows.map(([, stamp = "", path = ""]) => [path, stamp]));
+}
 
 /** The entries of /proc/net/arp that are complete and not permanent: their flags are ATF_COM alone (arp(7)). */
 function parseArpTable(text: string): Sight["arp"] {

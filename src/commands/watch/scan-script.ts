@@ -1,10 +1,17 @@
 import { COMPONENTS_SCRIPT, TOOL_PATH } from "#hosts/probe/index.js";
-import { SET_ETCD_HOST } from "#model/index.js";
+import { FORMAT_FACTS, SET_ETCD_HOST } from "#model/index.js";
 import { HOST_SETTINGS, IPV6_SETTINGS, LINK_SETTINGS } from "#monitor/watch/index.js";
+
+const NETWORK_FILES = [
+  ...Object.values(FORMAT_FACTS).flatMap(({ reloadedFiles }) => reloadedFiles),
+  "/etc/NetworkManager/system-connections/*",
+];
 
 /**
  * The part of `readCollectScript` that every round needs and that requires no privileges, in the same format and with a tenth of the
  * processes. A line that starts with `!` becomes a header. With the argument `etcd` it also fetches the member's metrics.
+ *
+ * A network file that not everyone may read can hold a secret, so its size and time stand for it, and no digest.
  */
 export const SCAN_SCRIPT = `
 ${TOOL_PATH}
@@ -35,6 +42,8 @@ line() { read -r text <"$1" && echo "$text"; }
     if cd ../ipv6; then echo '!raw sysctl6'; grep . ${IPV6_SETTINGS.map((key) => `conf/*/${key}`).join(" ")}; fi
   else echo '!missing sysctl.txt'; fi
   echo '!file arp'; cat /proc/net/arp
+  echo '!file stamps'
+  find -L ${NETWORK_FILES.join(" ")} -maxdepth 0 -type f \\( -perm -004 -exec sha256sum {} + -o -exec stat -L -c '%s-%Y  %n' {} + \\)
   echo '!file boot'; line /proc/sys/kernel/random/boot_id
   echo '!file connections'; line ../netfilter/nf_conntrack_count; line ../netfilter/nf_conntrack_max
   if [ "\${1-}" = etcd ]; then

@@ -440,7 +440,7 @@ describe("IPv6", () => {
     const runs: KnownRun[] = [];
     await startRounds({ runs });
     const announced = findAnnounced({ stages: [], cells: [], clusters: [], ipv6: ["h2"] });
-    const announcement = { ...announced, run: "r1", phase: 1, restarts: [], stopsAll: false };
+    const announcement = { ...announced, run: "r1", phase: 1, restarts: [], writes: [], stopsAll: false };
     const run = { announcement, hosts: [hostId("h2")], endedMs: null, isWhole: false };
     runs.push(run);
     fake.set("h2", { eth0: { ipv6: ["fd00::22/64", "2001:db8::2/64 dynamic"] } });
@@ -465,7 +465,7 @@ describe("A run", () => {
     const before = fake.stateOf("h2");
     fake.set("h2", { routes: ROUTES });
     const announced = findAnnounced({ stages: [[before, fake.stateOf("h2")]], cells: [], clusters: [] });
-    const announcement = { ...announced, run: "r1", phase: 1, restarts: ["h2"], stopsAll: false };
+    const announcement = { ...announced, run: "r1", phase: 1, restarts: ["h2"], writes: [], stopsAll: false };
     runs.push({ announcement, hosts: [hostId("h2")], endedMs: null, isWhole: false });
     fake.set("h2", { routes: ROUTES, eth0: { mtu: 1400 } });
     fake.says.set("h2", { etcd: null });

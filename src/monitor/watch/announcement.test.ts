@@ -20,7 +20,7 @@ const RUN = {
     ],
     clusters: [],
   }),
-  ...{ run: "r", phase: 1, restarts: ["a"], stopsAll: false },
+  ...{ run: "r", phase: 1, restarts: ["a"], writes: [], stopsAll: false },
 };
 
 const of = (kind: WatchFinding["kind"], host: string, more: Partial<WatchFinding> = {}): WatchFinding => ({

@@ -48,6 +48,8 @@ export interface RunAnnouncement extends AnnouncedParts {
   readonly phase: number;
   /** Hosts whose cluster software it has stopped or restarted until now, or is about to. */
   readonly restarts: readonly string[];
+  /** Hosts whose steps have begun, and whose files it may so have written. */
+  readonly writes: readonly string[];
   /** Whether it deliberately breaks a quorum. */
   readonly stopsAll: boolean;
 }
@@ -116,6 +118,8 @@ export function isAnnounced(
   switch (kind) {
     case "host":
       return run.moving.has(host);
+    case "file":
+      return run.writes.includes(host);
     case "etcd":
     case "component":
       // Other members miss the one that restarts, and a new endpoint restarts every kube-proxy.
@@ -135,6 +139,7 @@ export function isAnnounced(
 export function takingRun(run: RunAnnouncement): Taking {
   return {
     host: () => false,
+    files: (host) => run.writes.includes(host),
     fact: (host, difference) => isFactAnnounced(run, host, difference),
     pair: ({ from, to, target, probe }) =>
       isFlowAnnounced(run, { from, to: target, address: formatIp(to), probe }),

@@ -15,6 +15,7 @@ import { type ExpectedPair, expectIpv6, expectPairs, type VerifyScope } from "#m
 import { type Network, nodeAddressesIn } from "#simulate/boot/index.js";
 import { type Facts, factsOf } from "./facts.js";
 import { hostsOfShard, type Shard } from "./shard.js";
+import type { FileStamps } from "./sight.js";
 import { type Lens, lensOf, steadyPart } from "./steady-part.js";
 import { watchedViews } from "./watched-views.js";
 
@@ -23,6 +24,8 @@ export interface BaselineHost {
   readonly id: HostId;
   readonly lens: Lens;
   readonly facts: Facts;
+  /** Its network files, as it first reported them after the rest was taken. Missing until then. */
+  readonly files?: FileStamps;
   readonly hasEtcd: boolean;
   /** Missing if its IPv6 was not read, as by older releases. */
   readonly isIpv6Read?: true;

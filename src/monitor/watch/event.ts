@@ -3,7 +3,7 @@ import { z } from "zod";
 /** The kinds of alert. */
 export const ALERT_KINDS = [
   ...["host", "probe", "flow", "address", "route", "rule", "link", "mtu", "setting", "neighbour"],
-  ...["vtep", "vip", "duplicate", "etcd", "quorum", "conntrack", "arp", "component"],
+  ...["vtep", "vip", "duplicate", "etcd", "quorum", "conntrack", "arp", "component", "file"],
 ] as const;
 
 /** One of `ALERT_KINDS`. */

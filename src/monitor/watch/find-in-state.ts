@@ -8,7 +8,7 @@ import {
 } from "#monitor/verify/index.js";
 import type { Baseline } from "./baseline.js";
 import { ALERT_KINDS } from "./event.js";
-import { type Facts, findDifferences } from "./facts.js";
+import { type Facts, findAllDifferences, findDifferences } from "./facts.js";
 import { mentions, textOf, type WatchFinding } from "./finding.js";
 import { say } from "./messages.js";
 import { findSharedMacs } from "./shared-macs.js";
@@ -42,6 +42,7 @@ export function findInState(question: StateQuestion): readonly WatchFinding[] {
       last.kind === "silent" ? [about("host", { host, round: null }, say.silent(host, last.why))] : [],
     ),
     ...findDrift(question),
+    ...findEditedFiles(question),
     ...findWrongVteps(seen),
     ...findSharedMacs(seen, question),
     ...findDuplicates(seen, question),
@@ -83,6 +84,19 @@ function findDrift({ wanted, heard, ignored }: StateQuestion): readonly WatchFin
         const finding = about(kind, { host, round: last.round }, say.differs(host, difference));
         return { ...finding, id: subject, difference };
       });
+  });
+}
+
+function findEditedFiles({ wanted, heard, ignored }: StateQuestion): readonly WatchFinding[] {
+  return wanted.hosts.flatMap(({ id: host, files }) => {
+    const last = heard.get(host);
+    if (files === undefined || last?.kind !== "seen" || last.sight.files === undefined) return [];
+    return findAllDifferences(files, last.sight.files)
+      .filter(({ subject }) => !mentions(subject, ignored))
+      .map((each) => ({
+        ...about("file", { host, round: last.round }, say.edited(host, each)),
+        id: each.subject,
+      }));
   });
 }
 

@@ -8,6 +8,10 @@ export const say = {
     if (found === null) return `\`${host}\`: ${subject} is missing (baseline: \`${wanted}\`)`;
     return `\`${host}\`: ${subject} is \`${found}\` (baseline: ${wanted === null ? "none" : `\`${wanted}\``})`;
   },
+  edited: (host: string, { subject, wanted, found }: WatchDifference): string => {
+    if (found === null) return `\`${host}\`: \`${subject}\` was removed`;
+    return `\`${host}\`: \`${subject}\` was ${wanted === null ? "added" : "edited"}`;
+  },
   silent: (host: string, why: string): string => `\`${host}\` cannot be watched: ${why}`,
   blind: (host: string, why: string): string => `\`${host}\` cannot send probes: ${why}`,
   flow: ({ from, to, address, probe, expected }: EventFlow, why: string): string => {

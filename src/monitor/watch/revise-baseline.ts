@@ -11,6 +11,8 @@ import { hasDynamicSubnet, isOfIpv6 } from "./watched-views.js";
 export interface Taking {
   /** Whether a host is replaced entirely. */
   readonly host: (host: HostId) => boolean;
+  /** Whether the files of a host are learnt again. Missing: only with the whole host. */
+  readonly files?: (host: HostId) => boolean;
   readonly fact: (host: HostId, difference: WatchDifference) => boolean;
   readonly pair: (pair: BaselinePair) => boolean;
 }
@@ -103,9 +105,11 @@ export function mergeBaseline(old: Baseline, fresh: Baseline, taking: Taking): B
   };
 }
 
-function mergeHost(old: BaselineHost, fresh: BaselineHost | undefined, taking: Taking): BaselineHost {
-  if (fresh === undefined) return old;
-  if (taking.host(old.id)) return fresh;
+function mergeHost(known: BaselineHost, fresh: BaselineHost | undefined, taking: Taking): BaselineHost {
+  if (fresh === undefined) return known;
+  if (taking.host(known.id)) return fresh;
+  const { files: _, ...withoutFiles } = known;
+  const old = taking.files?.(known.id) ? withoutFiles : known;
   const all = findAllDifferences(old.facts, fresh.facts);
   const taken = all.filter((one) => taking.fact(old.id, one));
   const isIpv6Read =
@@ -150,8 +154,8 @@ export function acceptReadings(readings: readonly WatchReading[]): readonly Base
 }
 
 /**
- * Adds what was seen working to the baseline: open probes that were delivered, and etcd members. Returns the same object if nothing is
- * new.
+ * Adds what was seen working to the baseline: open probes that were delivered, and etcd members. So it does with the files of a host
+ * that has none there yet. Returns the same object if nothing is new.
  */
 export function learn(
   baseline: Baseline,
@@ -161,16 +165,23 @@ export function learn(
   const arrived = new Set(
     readings.filter(({ expected, observed }) => expected === "open" && observed === "delivered").map(pairId),
   );
-  const isNewMember = ({ id, hasEtcd }: BaselineHost): boolean => {
-    const last = heard.get(id);
-    return !hasEtcd && last?.kind === "seen" && last.sight.etcd !== null;
-  };
-  if (arrived.size === 0 && !baseline.hosts.some(isNewMember)) return baseline;
+  const hosts = baseline.hosts.map((host) => learnHost(host, heard.get(host.id)));
+  if (arrived.size === 0 && hosts.every((host, index) => host === baseline.hosts[index])) return baseline;
   return {
     ...baseline,
-    hosts: baseline.hosts.map((host) => (isNewMember(host) ? { ...host, hasEtcd: true } : host)),
+    hosts,
     pairs: baseline.pairs.map((pair) =>
       pair.expected === "open" && arrived.has(pairId(pair)) ? { ...pair, expected: "delivered" } : pair,
     ),
   };
+}
+
+function learnHost(host: BaselineHost, last: Heard | undefined): BaselineHost {
+  if (last?.kind !== "seen") return host;
+  const { etcd, files } = last.sight;
+  const news = {
+    ...(!host.hasEtcd && etcd !== null && { hasEtcd: true }),
+    ...(host.files === undefined && files !== undefined && { files }),
+  };
+  return Object.keys(news).length === 0 ? host : { ...host, ...news };
 }

@@ -17,9 +17,14 @@ export interface NetworkSight {
   readonly tunnelPeers: ReadonlyMap<string, string>;
 }
 
+/** For each config file by its path, a text that changes when the file does. */
+export type FileStamps = Readonly<Record<string, string>>;
+
 /** One observation of a host. */
 export interface Sight extends Pick<Host, "components"> {
   readonly network: NetworkSight;
+  /** Missing if the host did not report them. */
+  readonly files?: FileStamps;
   /** The MAC address that it has learnt for each neighbour. */
   readonly arp: ReadonlyMap<string, string>;
   /** Changes on each boot; empty if the host does not report it. */

@@ -46,6 +46,7 @@ export const baselineSchema = z.object({
         id: host,
         lens: z.object({ plugged: words, uplinks: words, stated: words }),
         facts: z.record(z.string(), z.string()),
+        files: z.record(z.string(), z.string()).exactOptional(),
         hasEtcd: z.boolean(),
         isIpv6Read: z.literal(true).exactOptional(),
       })
