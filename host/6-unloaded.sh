@@ -6,7 +6,7 @@
 # The subcommand. It changes nothing, and prints a line for each setting that a reload would load: `unloaded`, the tool, the file that has
 # it or `-`, the link or `-`, its name and its value, with tabs between them. It leaves addresses, routes, rules, MTUs and the links
 # themselves to the controller, which knows which of them the plan loads. The tool `device` stands for the reverse: a setting that
-# NetworkManager has on a device, and not in its profile.
+# NetworkManager has on a device, and not in its profile. The name `refused` stands for a setting that the kernel would refuse.
 unloaded() {
   local scratch="$S/scratch.$$"
   if [ -n "${POINTSMAN_SCRATCH:-}" ] && ! is_own_network; then
@@ -76,6 +76,10 @@ compare_with_second_networkd() {
   local daemon=networkd links link live tried
   links=$(daemon_links)
   tried=$(for link in $links; do describe_link "$link"; done | POINTSMAN_SCRATCH=1 unshare -n -m /bin/sh "$0" unloaded)
+  for link in $(say "$tried" | sed -n "s/^refused$TAB//p"); do
+    is_failed "$link" || say "unloaded${TAB}networkd$TAB$(real_file_of "$link")$TAB$link${TAB}refused$TAB-"
+  done
+  tried=$(say "$tried" | grep -v "^refused$TAB")
   live=$(held_by_kernel "$links" networkd && sysctls_of_files "$links" && held_by_networkd "$links")
   # Without an index, the links count as the same.
   live=$(say "$live" | grep -v "${TAB}link${TAB}index$TAB")
@@ -154,8 +158,19 @@ try_networkd() {
     !all { blank[$1, $2, $3] = $4; next }
     $2 == "neighbour" || ($1, $2, $3) in blank && blank[$1, $2, $3] != $4'
   held_by_networkd "$links"
+  for link in $links; do
+    # A copy has no hardware, so it refuses these sections whatever they say.
+    if is_failed "$link" && ! network_texts "$(network_file_of "$link")" | grep -qE '^\[(SR-IOV|CAN|IPoIB|.*MultiQueueing)\]'; then
+      say "refused$TAB$link"
+    fi
+  done
   kill "$pid"
   wait "$pid"
+}
+# networkd gives up a link if the kernel refuses one of its settings, and no rollback helps while the line stays in its file.
+is_failed() { # link $1
+  local index
+  read -r index <"/sys/class/net/$1/ifindex" && grep -qsx ADMIN_STATE=failed "$NETWORKD_STATE/links/$index"
 }
 # Waits until networkd, the child of process $1, has configured the links $2. One that never gets so far, as a bridge without ports, has its
 # static settings once networkd stays idle.

@@ -100,8 +100,15 @@ export async function tryUnmodelled(hosts: PlatformHosts, id: keyof typeof LINES
   expect(await host.sh(probe)).toBe(before);
   await host.sh("ping -c 1 -w 5 10.9.0.1");
   expect(await releaseWithNote(host, "lines-p1")).toMatch(/^\[loaded\] .*not active before the run/);
+  if (id === "net") {
+    await host.sh(`cat >${path}`, old + REFUSED);
+    expect(await listUnloaded(host)).toEqual([expect.stringMatching(/^refused/)]);
+  }
   await host.sh(`cat >${path}; ${reload}`, old);
 }
+
+/** No kernel takes so many buckets; net/sched/sch_fq.c, fq_change. */
+const REFUSED = "[FairQueueing]\nParent=root\nBuckets=1073741824\n";
 
 /** The undo of a guarded step reloads the old files, and with them a neighbour entry that would cut the host off from `deb`. */
 export async function tryGuarded(hosts: PlatformHosts): Promise<void> {

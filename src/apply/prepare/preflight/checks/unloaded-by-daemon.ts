@@ -92,8 +92,9 @@ function isSourceOf(profile: string, file: string): boolean {
   return file === profile || (file.includes("/netplan/") && profile.includes("/netplan-"));
 }
 
-function toDeviceSetting({ link, name, value }: DaemonLine, host: HostId): HeldSetting {
-  const setting = value === "-" ? `no \`${name}\`` : `\`${name} ${value}\``;
+function toDeviceSetting(line: DaemonLine, host: HostId): HeldSetting {
+  const { link, name, value } = line;
+  const setting = describeValue(line);
   const subject = [name, link, value].filter((word) => word !== "-");
   return { host, setting, subject, source: null, operations: [], device: link };
 }
@@ -107,13 +108,17 @@ function toSetting(line: DaemonLine, host: HostId, { now, written }: HostTexts):
     sources.map(({ file }) => [file, (written.has(file) ? written : now).get(file) ?? ""]),
   );
   if (sources.length > 0 && findLines(words, later).length === 0) return [];
-  const what = value === "-" ? `no \`${name}\`` : `\`${name} ${value}\``;
-  const setting = `${what}${link === "-" || link === "all" ? "" : ` for \`${link}\``}`;
+  const setting = `${describeValue(line)}${link === "-" || link === "all" ? "" : ` for \`${link}\``}`;
   const [source = null] = sources.length === 1 ? sources : [];
   const subject = [name, link, value].filter((word) => word !== "-");
   return [
     { host, setting: setting + (source ? "" : namePlaces(sources, path)), subject, source, operations: [] },
   ];
+}
+
+function describeValue({ name, value }: DaemonLine): string {
+  if (name === "refused") return "something that the kernel refuses";
+  return value === "-" ? `no \`${name}\`` : `\`${name} ${value}\``;
 }
 
 function namePlaces(sources: readonly Source[], path: string): string {
