@@ -57,6 +57,7 @@ claim() {
     remove "$S/claims/new"
     { ln -s "$ID@$by" "$S/claims/new" && mv -f "$S/claims/new" "$S/claims/last"; } 2>/dev/null || refuse "the state directory \`$S\` cannot be written"
   fi
+  take_copy
   say "claimed $ID"
 }
 unclaim() {

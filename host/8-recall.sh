@@ -176,7 +176,7 @@ unlock() {
   ID=$run
   if [ "$(readlink "$S/claim")" = "$run" ]; then
     # From now on, a controller of the run that is still alive is rejected.
-    (verb=claim by=unlock && claim any) >/dev/null
+    (verb=claim by=unlock && claim any) </dev/null >/dev/null
     unclaim >/dev/null
     say "unclaimed $run"
   fi

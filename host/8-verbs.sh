@@ -201,7 +201,7 @@ uninstall() {
   [ -z "$(boot_duties)" ] || refuse 'an unfinished change needs its records to survive a reboot: resume it or roll it back first'
   for ID in $(names "$S/records" ''); do drop_record "$S/records/$ID"; done
   for ID in $(names "$S/history" ''); do drop_record "$S/history/$ID"; done
-  rm -rf "$S/records" "$S/staged" "$S/history" "$S/edits" "$S/gc" "$S/claims" "$S/pointsman-host"
+  rm -rf "$S/records" "$S/staged" "$S/history" "$S/runs" "$S/edits" "$S/gc" "$S/claims" "$S/pointsman-host"
   for suffix in $(names "$S" lock.); do rm -f "$S/lock.$suffix"; done
   rmdir "$S" 2>/dev/null
   say uninstalled
