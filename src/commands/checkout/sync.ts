@@ -1,10 +1,11 @@
 import { existsSync } from "node:fs";
-import { basename, dirname, join } from "node:path";
+import { basename, dirname, join, relative, resolve } from "node:path";
 import {
   type CheckoutNote,
   type HostsRequest,
   type RunFolder,
   readCheckoutNote,
+  readStartNote,
 } from "#apply/prepare/index.js";
 import { writeFile } from "#disk/index.js";
 import { type FleetChange, openFleetFile } from "#hosts/discover/index.js";
@@ -60,7 +61,7 @@ const SYNCED = "synced";
 export async function syncCheckout(request: SyncRequest): Promise<SyncResult> {
   const { folder, read, end, hosts, fleet, fleetFile } = request;
   const note = readCheckoutNote(folder);
-  const directory = note?.directory ?? dirname(fleetFile);
+  const directory = findDirectory(request, note);
   const isHome = realPlace(directory) === realPlace(dirname(fleetFile));
   const isWritten = mayWrite(request, isHome);
   const files = note === null ? [] : compareFiles(note, end);
@@ -95,6 +96,13 @@ export async function syncCheckout(request: SyncRequest): Promise<SyncResult> {
 
 function mayWrite({ writes, folder }: SyncRequest, isHome: boolean): boolean {
   return writes === "all" || (writes === "home" && isHome) || existsSync(join(folder.path, SYNCED));
+}
+
+/** The run's directory may be a copy from another checkout, whose files must stay as they are. */
+function findDirectory({ folder, fleetFile }: SyncRequest, note: CheckoutNote | null): string {
+  if (note === null) return dirname(fleetFile);
+  const home = dirname(readStartNote(folder)?.fleetPath ?? fleetFile);
+  return resolve(dirname(fleetFile), relative(home, note.directory));
 }
 
 async function writeBehind(
