@@ -28,6 +28,15 @@ export function findCommit(fleetFile: string | undefined, reference: string | un
   return named.ok && named.value.isDone ? named.value.output.toString("utf8").trim() : null;
 }
 
+/** The commit of a fleet file's checkout, with `-dirty` if tracked files in its directory differ from that; null outside a repository. */
+export function describeCheckout(fleetFile: string): string | null {
+  const commit = findCommit(fleetFile, `${GIT}HEAD`);
+  if (commit === null) return null;
+  const words = ["status", "--porcelain", "--untracked-files=no", "--", "."];
+  const edits = attempt(() => ok(askGit(dirname(fleetFile), words)));
+  return edits.ok && edits.value.isDone && edits.value.output.length === 0 ? commit : `${commit}-dirty`;
+}
+
 /** Resolves a directory name: relative to the working directory, else to the fleet file; the former if neither exists. */
 export function placeOfTree(fleetFile: string, reference: string): string {
   const [here, beside] = [pathOnDisk(reference), pathOnDisk(join(dirname(fleetFile), reference))];

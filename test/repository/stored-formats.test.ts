@@ -3,7 +3,14 @@ import { join } from "node:path";
 import { expect, it } from "vitest";
 import { z } from "zod";
 import { entrySchema } from "#apply/engine/index.js";
-import { checkoutSchema, healthSchema, rollbackBaselineSchema, startSchema } from "#apply/prepare/index.js";
+import {
+  checkoutSchema,
+  fetchSchema,
+  healthSchema,
+  lineSchemas,
+  rollbackBaselineSchema,
+  startSchema,
+} from "#apply/prepare/index.js";
 import { changeJsonSchema } from "#formats/change/index.js";
 import { fleetJsonSchema } from "#formats/fleet/index.js";
 import {
@@ -62,7 +69,8 @@ const FORMATS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   },
   "0.5.0": {
     plan: "ab4d33763ab6",
-    run: "3a44c6631212",
+    run: "557388b32e66",
+    copy: "94da2f38e886",
     rollback: "9c00b19f3286",
     watch: "dd6a358e8570",
     snapshot: "78e8ab60a3eb",
@@ -79,6 +87,7 @@ it("A version names one set of stored formats: to change one, raise the version 
   expect({
     plan: fingerprint(planFileSchema),
     run: fingerprint(entrySchema, startSchema, healthSchema, checkoutSchema),
+    copy: fingerprint(fetchSchema, ...Object.values(lineSchemas)),
     rollback: fingerprint(rollbackBaselineSchema),
     watch: fingerprint(baselineSchema, memorySchema, silenceSchema),
     snapshot: fingerprint(

@@ -157,9 +157,9 @@ export class Bench {
   }
 
   /** Runs a command as an operator types it. Pass `state` to simulate another machine. */
-  say(verb: string, words: readonly string[] = [], state = this.stateFolder): Promise<Said> {
+  say(verb: string, words: readonly string[] = [], state = this.stateFolder, cwd = ROOT): Promise<Said> {
     const all = [join(ROOT, "bin", "pointsman"), verb, ...words, "--state", state];
-    const child = spawn(process.execPath, all, { stdio: ["ignore", "pipe", "pipe"] });
+    const child = spawn(process.execPath, all, { cwd, stdio: ["ignore", "pipe", "pipe"] });
     let text = "";
     for (const stream of [child.stdout, child.stderr])
       stream.setEncoding("utf8").on("data", (piece: string) => {
@@ -186,8 +186,8 @@ export class Bench {
   }
 
   /** The directory of the last run, or null if there is none. */
-  runFolder(): string | null {
-    const runs = join(this.stateFolder, this.fleet.name, "runs");
+  runFolder(state = this.stateFolder): string | null {
+    const runs = join(state, this.fleet.name, "runs");
     try {
       const last = readdirSync(runs).sort().at(-1);
       return last === undefined ? null : join(runs, last);
@@ -196,14 +196,14 @@ export class Bench {
     }
   }
 
-  journalFile(): string {
-    return join(this.runFolder() ?? "", "journal.ndjson");
+  journalFile(state = this.stateFolder): string {
+    return join(this.runFolder(state) ?? "", "journal.ndjson");
   }
 
   /** All complete lines of the last run's journal; empty if there is none. */
-  entries(): readonly WrittenEntry[] {
+  entries(state = this.stateFolder): readonly WrittenEntry[] {
     try {
-      const lines = readFileSync(this.journalFile(), "utf8").split("\n").slice(0, -1);
+      const lines = readFileSync(this.journalFile(state), "utf8").split("\n").slice(0, -1);
       return lines.map((line) => JSON.parse(line) as WrittenEntry);
     } catch {
       return [];

@@ -16,7 +16,6 @@ export interface Damage {
 }
 
 const ALTERED = 7;
-const REFUSED = 3;
 
 const text = (lines: readonly string[]): string => lines.map((line) => `${line}\n`).join("");
 
@@ -81,12 +80,6 @@ export const DAMAGES: readonly Damage[] = [
     done: () => "",
     said: /the journal is empty/,
     code: ALTERED,
-  },
-  {
-    what: "its last lines are missing: only the hosts know",
-    done: (lines) => text(lines.slice(0, 10)),
-    said: /-p1/,
-    code: REFUSED,
   },
 ];
 

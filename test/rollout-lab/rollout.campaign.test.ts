@@ -23,7 +23,7 @@ import {
   sessionsCutOften,
 } from "./hardships.js";
 import { DAMAGES, damagedJournal } from "./journals.js";
-import { sleptThrough } from "./takeovers.js";
+import { ENDINGS, lostAndTakenOver, sleptThrough } from "./takeovers.js";
 
 /** The number of random trials. The environment can lower it for a quick run. */
 const count = (name: string, full: number): number =>
@@ -32,6 +32,7 @@ const count = (name: string, full: number): number =>
 const KILLS = count("KILLS", 200);
 const RACES = count("RACES", 100);
 const REBOOTS = count("REBOOTS", 50);
+const TAKEOVERS = count("TAKEOVERS", 100);
 const LABS = count("LABS", 6);
 const SEED = count("SEED", 8);
 /** The controller is killed at every nth journal entry. */
@@ -121,6 +122,22 @@ describe.concurrent("A rollout", () => {
     expect(await run({ name: "killed at an entry, left alone", workload, trials })).toEqual([]);
   });
 
+  it("is ended by a second machine if the first is lost with its state directory", async () => {
+    const workload =
+      "Kill -9 around each entry in turn, and delete the state directory; `resume`, `abort` or `rollback` from a clone.";
+    // After the last entry, no host can tell that the controller has died.
+    const places = [two, one].flatMap((on) =>
+      on.entries.slice(0, -1).map(({ seq: entry }) => ({ on, entry })),
+    );
+    const own = randomSource(SEED);
+    const trials = times(TAKEOVERS, (index) => {
+      const { on, entry } = places[index % places.length] ?? { on: one, entry: 1 };
+      const kill = { entry, when: own.pick(["before", "after"] as const) };
+      return { on, work: lostAndTakenOver(kill, own.pick(ENDINGS)) };
+    });
+    expect(await run({ name: "lost and taken over", workload, trials })).toEqual([]);
+  });
+
   it("belongs to one of two controllers that begin at once", async () => {
     const workload =
       "Two `pointsman apply` at the same moment: half of them with one state folder, half as on two machines.";
@@ -130,7 +147,7 @@ describe.concurrent("A rollout", () => {
 
   it("ignores a controller that slept while another machine took over its run", async () => {
     const workload =
-      "Kill -STOP when armed, switched or decided; `resume` or `rollback` from a copy of the run; kill -CONT.";
+      "Kill -STOP when armed, switched or decided; `resume` or `rollback` on another machine; kill -CONT.";
     const trials = MOMENTS.flatMap((moment) =>
       [one, two].flatMap((on) =>
         (["resume", "rollback"] as const).map((verb) => ({ on, work: sleptThrough(verb, moment) })),

@@ -11,7 +11,7 @@ import {
 import { Floor, IS_NEW, type KnownFleet } from "./floor.js";
 import { readOnlyEtc } from "./hardships.js";
 import { DAMAGES, damagedJournal } from "./journals.js";
-import { sleptThrough } from "./takeovers.js";
+import { alteredOnOneHost, ENDINGS, lostAndTakenOver, sleptThrough } from "./takeovers.js";
 
 /** A run mostly waits for things to settle, so many can run in parallel on few CPUs. */
 const floor = new Floor("cpl", 10);
@@ -41,11 +41,17 @@ describe.concurrent("A small fleet in namespaces", () => {
     ]);
   });
 
-  it("is consistent after resuming a run whose controller died after any eighth journal entry", async () => {
-    const trials = Array.from({ length: Math.floor(two.entries.length / 8) }, (_, index) =>
-      floor.on(two, killedAndResumed({ entry: 8 * (index + 1), when: "after" })),
-    );
+  it("is consistent if the controller died after any eighth entry, and the run is ended here or on another machine", async () => {
+    const trials = Array.from({ length: Math.floor((two.entries.length - 1) / 8) }, (_, index) => {
+      const kill = { entry: 8 * (index + 1), when: "after" } as const;
+      const verb = ENDINGS[index % (ENDINGS.length + 1)];
+      return floor.on(two, verb === undefined ? killedAndResumed(kill) : lostAndTakenOver(kill, verb));
+    });
     expect(await problemsOf(trials)).toEqual([]);
+  });
+
+  it("keeps the secret of a host there, and takes no command from a copy that was altered on one host", async () => {
+    expect(await problemsOf([floor.on(two, alteredOnOneHost())])).toEqual([]);
   });
 
   it("if not resumed, is old after the deadline without a decision, and as confirmed with one", async () => {

@@ -30,6 +30,9 @@ function network(addresses: readonly string[], gateway: string | null): string {
   return `[Match]\nName=e0\n\n[Network]\n${lines}${gateway === null ? "" : `Gateway=${gateway}\n`}`;
 }
 
+/** In the file of `a`, in the plan of two phases. */
+export const SECRET_OF_A = "Blue7Walrus42x";
+
 const UP = "[Match]\nName=up\n\n[Network]\nAddress=192.168.9.1/24\n";
 
 const ROUTER: Texts = {
@@ -55,8 +58,8 @@ const FLEETS = {
   "two-phases": {
     r: ROUTER,
     a: {
-      before: network(["10.88.0.2/24"], "10.88.0.1"),
-      after: network(["10.88.0.2/24"], "10.88.0.254"),
+      before: `${network(["10.88.0.2/24"], "10.88.0.1")}# password: ${SECRET_OF_A}\n`,
+      after: `${network(["10.88.0.2/24"], "10.88.0.254")}# password: ${SECRET_OF_A}\n`,
     },
     b: {
       before: network(["10.88.0.3/24"], "10.88.0.1"),

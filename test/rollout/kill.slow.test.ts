@@ -104,6 +104,23 @@ describe.each(SHAPES)("A controller that is killed in a run that is $name", (sha
     }
   });
 
+  it("is followed by one that has the journal from the hosts, and confirms no host without a gate of its own", async () => {
+    const whole = await killed(program, { seq: Number.NaN, when: "after" });
+    const decisions = whole.disk.filter(({ kind }) => kind === "decision");
+    for (const { seq } of decisions.flatMap(({ seq }) => [{ seq }, { seq: seq + 1 }])) {
+      const fleet = await killed(program, { seq, when: "after" });
+      const outcome = await new Controller(fleet).run((ports) =>
+        resumeRun(fleet.disk, { ...ports, isFetched: true }),
+      );
+      const first = fleet.disk
+        .slice(seq)
+        .find((entry) => entry.kind === "gate" || (entry.kind === "intent" && entry.verb === "confirm"));
+      expect([outcome, first?.kind], `after a kill after ${seq}`).toEqual([{ kind: "done" }, "gate"]);
+      expect(everywhere(program, (host, phase) => fleet.isNew(host, phase))).toBe(true);
+      expectRunning(fleet);
+    }
+  });
+
   it.each([
     ["at once", async () => undefined],
     ["also when all dead-men have fired", (fleet: FakeFleet) => fleet.clock.run(() => false)],

@@ -18,7 +18,8 @@ const interfaces = (number: number): string =>
 /** Three booted hosts, each configured by a different tool, and an operator's directory with a fleet file and their files. */
 export const HOSTS = ["n1", "n2", "n3"] as const;
 
-const FLEET = `version: 1
+/** The fleet file, unless a test replaces it. */
+export const FLEET = `version: 1
 name: small
 operator: desk
 hosts:

@@ -28,7 +28,7 @@ export { batchesAfterRollback } from "./cluster/restart-again.js";
 export { contradictions } from "./compare-with-hosts.js";
 export { HostClient, type HostClientOptions } from "./host-client/host-client.js";
 export { tryArming } from "./host-client/subcommands.js";
-export { renderEntry, sealEntry } from "./journal/chain.js";
+export { hashOf, renderEntry, sealEntry } from "./journal/chain.js";
 export type { HostSubcommand, JournalEntry, JournalNote, NewJournalEntry } from "./journal/entry.js";
 export {
   asksIfReady,
@@ -52,11 +52,12 @@ export type {
 } from "./journal/run-report.js";
 export { entrySchema, parseEntry } from "./journal/schema.js";
 export { type JournalProblem, verifyJournal } from "./journal/verify.js";
-export { isGivenUp, isRollbackAsked } from "./journal/where-it-stood.js";
+export { controllersIn, isGivenUp, isRollbackAsked } from "./journal/where-it-stood.js";
 export { findLosingPods } from "./kubernetes/stale-pods.js";
 export type { Actor, AuditGoal, HostAudit, HostFindings } from "./ports/host-audit.js";
 export type {
   Clock,
+  Courier,
   HealthReading,
   Heartbeats,
   HostProgram,

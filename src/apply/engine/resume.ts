@@ -1,6 +1,6 @@
 import { contradiction } from "./compare-with-hosts.js";
 import { conduct } from "./conduct.js";
-import { carryConfirm } from "./forward/confirming.js";
+import { carryConfirm, confirmAfterNewGate } from "./forward/confirming.js";
 import { beginForward, goForward } from "./forward/forward.js";
 import { closePhase } from "./forward/phase.js";
 import { expectedBefore } from "./gates/gate.js";
@@ -9,6 +9,7 @@ import type { JournalEntry } from "./journal/entry.js";
 import { withTexts } from "./journal/texts.js";
 import {
   claimedHosts,
+  confirmedHosts,
   isRollbackAsked,
   type PhaseStanding,
   ROLL_BACK_ALL,
@@ -132,12 +133,23 @@ async function goOn(run: RunContext, standing: Standing): Promise<RunOutcome> {
   const last = begun.at(-1);
   const phase = run.program.phases.find(({ number }) => number === last?.number);
   if (last === undefined || phase === undefined) return beginForward(run);
+  const skipped = run.ports.isFetched === true ? findSkipped(run, standing, phase) : undefined;
+  if (skipped !== undefined) return rollbackSteps(run, halt(messages.leftUndecided(skipped.number)));
   if (hasBegunBoots(run)) return goForward(run, phase.number + 1);
   return last.decision === "confirm" ? carryOn(run, phase) : beginAgain(run, phase, last);
 }
 
+/** Only an altered journal begins a phase before an earlier one is confirmed. The proof does not cover that order. */
+function findSkipped({ program }: RunContext, standing: Standing, last: RunPhase): RunPhase | undefined {
+  return program.phases.find(({ number, steps }) => {
+    const confirmed = confirmedHosts(standing, number);
+    return number < last.number && steps.some(({ host }) => !confirmed.has(host));
+  });
+}
+
 async function carryOn(run: RunContext, phase: RunPhase): Promise<RunOutcome> {
-  const halted = (await carryConfirm(run, phase)) ?? (await closePhase(run, phase));
+  const confirm = run.ports.isFetched === true ? confirmAfterNewGate : carryConfirm;
+  const halted = (await confirm(run, phase)) ?? (await closePhase(run, phase));
   if (halted !== null) return rollbackSteps(run, halted);
   const next = phase.number + 1;
   const differs = await differsFrom(run, next, phase);

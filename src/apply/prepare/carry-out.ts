@@ -12,6 +12,8 @@ import {
 import type { Cluster, Fleet, Snapshot } from "#model/index.js";
 import { listAccepted } from "#plan/file/index.js";
 import { buildAuditPort } from "./audit-port.js";
+import { readFetchNote } from "./copies/fetch-note.js";
+import { buildCourier } from "./courier.js";
 import { healthFor } from "./fix-run.js";
 import { GateEvidence } from "./gate-evidence.js";
 import { buildGuardedPorts } from "./guarded/guarded-ports.js";
@@ -136,6 +138,8 @@ function portsOf(run: ReadyRun, surroundings: RunSurroundings, ended: AbortSigna
     ...(read && program.fix === undefined && { renewals: watchRenewals({ ...run, read, accepted }) }),
     reach: hosts.reach,
     journal,
+    courier: buildCourier(folder, journal, program),
+    isFetched: readFetchNote(folder) !== null,
     measure: hosts.measure,
     lostLogins,
     health: healthWith(quorums, healthFor(program, health.measure)),

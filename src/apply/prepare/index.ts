@@ -21,6 +21,7 @@
  * - `quorums`: asks corosync and Ceph, and decides where Proxmox HA stops.
  * - `hooks`: the operator's commands, webhooks and maintenance windows.
  * - `store`: the directory of a run: journal, locks and requests.
+ * - `copies`: what hosts keep of a run, and which of their copies counts.
  * - `systems`: builds and copies NixOS systems.
  */
 
@@ -39,8 +40,15 @@ export {
 } from "./checkout-note.js";
 export { withComparedIpv6 } from "./compared-ipv6.js";
 export { continueWithout } from "./continue-without.js";
+export { fetchSchema, isCopy, isElsewhere, readFetchNote } from "./copies/fetch-note.js";
+export type { RunBrief } from "./copies/history.js";
+export { lineSchemas, parseLines, renderLine } from "./copies/lines.js";
+export { say as sayOfCopies } from "./copies/messages.js";
+export { appendEntries, digestOfBase } from "./copies/withhold.js";
+export { buildCourier } from "./courier.js";
 export { fitToDownHosts, noteDownHosts } from "./down-hosts.js";
 export { excuseBaseline } from "./excuse-baseline.js";
+export { fetchHistory, fetchRun } from "./fetch-run.js";
 export { fitFiles } from "./fit-files.js";
 export { fitTimeLimits } from "./fit-time-limits.js";
 export { checkStops, fitToOutage } from "./fix-run.js";
@@ -91,9 +99,11 @@ export { changeTimeLimits, type TimeLimits } from "./program/time-limits.js";
 export { listUntestedAtBoot } from "./program/trial-boots.js";
 export { reviewHa } from "./quorums/review-ha.js";
 export { surveyQuorums } from "./quorums/survey-quorums.js";
+export { listAskable } from "./reach-copy.js";
 export type {
   ApplyRequest,
   ContinueRequest,
+  FetchRequest,
   LeftWish,
   NamedReach,
   OpenJournal,
@@ -102,13 +112,14 @@ export type {
   RunSurroundings,
   StatusRequest,
 } from "./request.js";
-export { requestAbort, requestConfirm } from "./requests.js";
+export { isLeftElsewhere, requestAbort, requestConfirm } from "./requests.js";
 export { findRunAtWork } from "./run-at-work.js";
 export { hostsOfRun, type RunHosts, readPlanOfRun } from "./run-hosts.js";
 export { controllerOf, withFleetLock } from "./run-locks.js";
 export { findRecentTraces, listOwnRuns } from "./run-traces.js";
 export { saveSnapshots } from "./save-snapshots.js";
-export { type RecordedRun, readRun, selectRun, selectRuns } from "./select-run.js";
+export { listChangedHosts, type RecordedRun, readRun, selectRun, selectRuns } from "./select-run.js";
+export { withSharedLogins } from "./shared-logins.js";
 export {
   HEALTH_NOTE,
   healthSchema,

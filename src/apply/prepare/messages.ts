@@ -16,7 +16,7 @@ type TakenLock = Extract<LockAnswer, { readonly kind: "taken" }>;
 
 const MAX_RUNS = 3;
 const OTHERS_RUN =
-  "To undo a colleague's run, get a copy of its directory, put it at `DIR/FLEET/runs/RUN`, and run `pointsman rollback RUN --state DIR --fleet FILE`. Or plan the old settings as a new change.";
+  "A colleague's run is found on the hosts: run this in the fleet's checkout, or pass `--fleet FILE`.";
 
 interface HostFile {
   readonly host: HostId;
@@ -70,7 +70,7 @@ export const say = {
   claimed: fails("locked", (host: HostId, run: string, holder?: string) => ({
     message: `\`${host}\` is locked by run \`${run}\`${holder ? ` of \`${holder}\`` : ""}, which may still be active. ${NOTHING_CHANGED}`,
     topic: "another-run-holds-the-fleet",
-    hint: `Run \`pointsman status ${run}\` on the machine that started it. If it is active, wait. If it was interrupted, run \`pointsman resume ${run}\`. If its journal is lost, run \`pointsman unlock ${run}\`.`,
+    hint: `Run \`pointsman status ${run}\`. If it is active, wait. If it was interrupted, run \`pointsman resume ${run}\`. If its journal is lost, run \`pointsman unlock ${run}\`.`,
   })),
   lockUnreadable: fails("locked", (file: string) => ({
     message: `The fleet is locked, but the lock file does not identify its owner. ${NOTHING_CHANGED}`,
@@ -202,7 +202,7 @@ export const say = {
     hint: `The fleet file is needed to find the latest run. Fix it, or pass a run ID.${runs.length === 0 ? "" : ` ${lastRuns(runs)}`}`,
   }),
   unknownRun: fails("usage", (run: string, known: readonly string[]) => ({
-    message: `Run \`${run}\` was not found in the state directory.`,
+    message: `Run \`${run}\` was not found.`,
     hint: `Recent runs: ${list(known.slice(-MAX_RUNS).reverse())}. \`pointsman status --list\` shows all. ${OTHERS_RUN}`,
   })),
   noJournal: fails("unreadable", (path: string) => ({

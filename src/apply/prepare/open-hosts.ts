@@ -1,3 +1,4 @@
+import { resolve } from "node:path";
 import { HostClient, type HostProgram, type HostStatus } from "#apply/engine/index.js";
 import {
   collectSnapshot,
@@ -8,7 +9,7 @@ import {
   stateFolderHere,
 } from "#hosts/collect/index.js";
 import { LabError, labReach, labStateFolder, labWords, openLab } from "#hosts/lab/index.js";
-import { type DetourOptions, openSshReach, type Reach } from "#hosts/transport/index.js";
+import { type DetourOptions, openSshReach } from "#hosts/transport/index.js";
 import {
   err,
   type Failure,
@@ -29,9 +30,9 @@ import { excusePeers } from "./gate-probes/excuse-peers.js";
 import { readHostProgram } from "./host-program.js";
 import { comesAndGoes } from "./live-fit.js";
 import { maskAnswers } from "./mask-answers.js";
-import type { OpenedHosts } from "./ports/opened-hosts.js";
-import type { ApplyRequest, RunReach } from "./request.js";
-import type { PipeTo } from "./systems/copy-system.js";
+import type { OpenedHosts, OpenedReach } from "./ports/opened-hosts.js";
+import type { ApplyRequest, NamedReach, RunReach } from "./request.js";
+import type { SharedLogins } from "./shared-logins.js";
 import { whoControls } from "./who.js";
 import { buildMeasure } from "./workloads/measure-workloads.js";
 
@@ -52,24 +53,27 @@ export interface HostsRequest {
   readonly requestTimeoutMs: number;
   /** The host program's directory, by host; unlisted hosts use `/var/lib/pointsman`. */
   readonly stateFolders: ReadonlyMap<string, string>;
+  readonly logins?: SharedLogins | undefined;
+  /** Asked before a host gets its first session; it may ask the host itself. Returns null, or why there is none. Missing: all get one. */
+  readonly admit?: (host: HostId, hosts: Unguarded) => Promise<Unreachable | null>;
 }
+
+type Unguarded = Pick<OpenedHosts, "reach" | "hostProgram">;
 
 /** Sets up access to the hosts of a run; no host is contacted yet. */
 export function openHosts(request: HostsRequest): Result<OpenedHosts, Failure> {
   if (request.reach.kind === "open") return ok({ ...request.reach.hosts, close: async () => undefined });
-  const opened =
-    request.reach.kind === "ssh"
-      ? ok(reachBySsh(request, request.reach.configFile))
-      : reachLab(request.reach.name);
+  const opened = openReach(request, request.reach);
   if (!opened.ok) return opened;
-  const { reach, failed, leaveOut, lostLogins } = trackFailures(maskAnswers(opened.value.reach));
-  const sessionOf = probeSessions(reach);
   const { requestTimeoutMs, stateFolders } = request;
   const folderOf = (host: HostId): string => {
     const folder = opened.value.folderOf(host);
     return folder === STATE_FOLDER ? (stateFolders.get(host) ?? folder) : folder;
   };
   const hostProgram: HostProgram = { ...readHostProgram(), folderOf };
+  const admitted = admitFirst({ reach: maskAnswers(opened.value.reach), hostProgram }, request.admit);
+  const { reach, failed, leaveOut, lostLogins } = trackFailures(admitted);
+  const sessionOf = probeSessions(reach);
   const installed = new Set<HostId>();
   return ok({
     reach,
@@ -91,6 +95,19 @@ export function openHosts(request: HostsRequest): Result<OpenedHosts, Failure> {
     failedLogins: () => [...failed.values()].flatMap(({ login }) => login ?? []),
     close: opened.value.reach.close,
   });
+}
+
+function admitFirst(hosts: Unguarded, admit: HostsRequest["admit"]): HostReach {
+  if (admit === undefined) return hosts.reach;
+  const admitted = new Set<HostId>();
+  return {
+    open: async (host, purpose, use) => {
+      const refusal = admitted.has(host) ? null : await admit(host, hosts);
+      if (refusal !== null) return err(refusal);
+      admitted.add(host);
+      return hosts.reach.open(host, purpose, use);
+    },
+  };
 }
 
 interface TrackedReach extends Required<Pick<OpenedHosts, "reach" | "leaveOut" | "lostLogins">> {
@@ -136,11 +153,15 @@ async function askStatus(client: HostClient, installed: Set<HostId>): Promise<Re
   }
 }
 
-interface OpenedReach extends Pick<OpenedHosts, "hasPinned" | "proxyOf"> {
-  readonly reach: Reach;
-  /** The host program's directory on a host, based only on how the host is reached. */
-  readonly folderOf: (host: HostId) => string;
-  readonly pipeTo: PipeTo;
+function openReach(request: HostsRequest, reach: NamedReach): Result<OpenedReach, Failure> {
+  const open = (): Result<OpenedReach, Failure> =>
+    reach.kind === "ssh" ? ok(reachBySsh(request, reach.configFile)) : reachLab(reach.name);
+  if (request.logins === undefined) return open();
+  const { destinations, thisMachine, movingHosts = [], detours } = request;
+  const moves = movingHosts.map((host) => [host, request.addressesOf(host)]);
+  const way = reach.kind === "ssh" ? reach.configFile && resolve(reach.configFile) : reach;
+  const settings = [way, [...destinations], thisMachine, moves, detours !== undefined];
+  return request.logins.open(JSON.stringify(settings), open);
 }
 
 function reachBySsh(request: HostsRequest, configFile: string | null): OpenedReach {

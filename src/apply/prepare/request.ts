@@ -12,6 +12,7 @@ import type { WaivableStop } from "#model/index.js";
 import type { HookWords } from "./hooks/command-hooks.js";
 import type { OpenedHosts } from "./ports/opened-hosts.js";
 import type { TimeLimits } from "./program/time-limits.js";
+import type { SharedLogins } from "./shared-logins.js";
 
 /** How the hosts are reached, in a form that can be stored. */
 export type NamedReach =
@@ -94,10 +95,18 @@ export interface RunSelection {
   readonly defaultFleetPath?: string;
 }
 
-/** What `resume` and `rollback` are asked to do. */
-export interface ContinueRequest extends RunSurroundings, RunSelection {
-  /** null: as the run was started. */
+/** Selects one run in a state directory or on the hosts of a fleet. */
+export interface FetchRequest extends RunSelection {
+  /** null: as the run was started, or as it was last reached from here. */
   readonly reach: RunReach | null;
+  /** How the hosts of a fleet file are reached if no run says so. Missing: with the user's own SSH configuration. */
+  readonly reachOfFleet?: (fleetPath: string) => NamedReach;
+  /** Missing: each step logs in anew. */
+  readonly logins?: SharedLogins | undefined;
+}
+
+/** What `resume` and `rollback` are asked to do. */
+export interface ContinueRequest extends RunSurroundings, FetchRequest {
   /** Truncates an incomplete last line of the journal. */
   readonly repairsJournal: boolean;
   /** Replace those of the run, for this request only. */
@@ -120,9 +129,7 @@ interface PendingRollback {
 }
 
 /** What `status` is asked. */
-export interface StatusRequest extends RunSelection {
-  /** null: as the run was started. */
-  readonly reach: RunReach | null;
+export interface StatusRequest extends FetchRequest {
   /** Whether the hosts themselves are asked; else only the journal is read. */
   readonly asksHosts: boolean;
 }

@@ -1,11 +1,13 @@
-import { openQuestion } from "#apply/engine/index.js";
+import { isFinished, openQuestion } from "#apply/engine/index.js";
 import { err, type Failure, ok, type Result } from "#model/index.js";
 import { attemptRun } from "./attempt-run.js";
+import { isElsewhere } from "./copies/fetch-note.js";
 import { say } from "./messages.js";
 import type { LeftWish, RunSelection } from "./request.js";
 import { controllerOf } from "./run-locks.js";
 import { type RecordedRun, readRun, selectRun } from "./select-run.js";
 import { type LeftRequest, leaveRequest } from "./store/requests.js";
+import type { RunFolder } from "./store/run-folder.js";
 import { whoRunsThis } from "./who.js";
 
 /** Returns a request, or why it cannot be made. */
@@ -27,6 +29,14 @@ export function requestConfirm(selection: RunSelection): Promise<Result<LeftWish
     const { awaitsConfirmation } = program.policy;
     return err(awaitsConfirmation ? say.nothingWaits(folder.runId) : say.neverAsks(folder.runId));
   });
+}
+
+/** Whether a run is unfinished, and another machine has worked on it last. */
+export function isLeftElsewhere(folder: RunFolder): boolean {
+  const run = readRun(folder);
+  if (!run.ok) return false;
+  const { entries, summary } = run.value;
+  return summary.canResume && !isFinished(entries) && isElsewhere(folder, entries.length);
 }
 
 function sendRequest(selection: RunSelection, requestFor: RequestFor): Promise<Result<LeftWish, Failure>> {

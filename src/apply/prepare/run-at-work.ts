@@ -1,5 +1,6 @@
 import { inParallel } from "#hosts/probe/index.js";
 import type { HostId } from "#model/index.js";
+import { readFetchNote } from "./copies/fetch-note.js";
 import type { OpenedHosts } from "./ports/opened-hosts.js";
 import { controllerOf } from "./run-locks.js";
 import { listRuns } from "./store/run-folder.js";
@@ -27,7 +28,7 @@ export async function findRunAtWork(
 ): Promise<RunClaim | null> {
   const left = new Set(
     listRuns(stateFolder, null)
-      .filter((run) => controllerOf(stateFolder, run) === null)
+      .filter((run) => controllerOf(stateFolder, run) === null && readFetchNote(run) === null)
       .map(({ runId }) => runId),
   );
   const claims = await findClaims(among, { statusOf });

@@ -11,8 +11,11 @@ import {
 } from "#model/index.js";
 import { parsePlanFile, type ReadPlan, wholeClustersOf } from "#plan/file/index.js";
 import { loadFleet } from "#workspace/index.js";
+import { isCopy } from "./copies/fetch-note.js";
+import { say as sayOfCopies } from "./copies/messages.js";
 import { say } from "./messages.js";
 import { detoursOf, findMovingHosts, findOtherAddresses, type HostsRequest } from "./open-hosts.js";
+import { reachCopy } from "./reach-copy.js";
 import type { RunReach } from "./request.js";
 import type { RecordedRun } from "./select-run.js";
 import { readStartNote, type StartNote } from "./start-note.js";
@@ -26,7 +29,7 @@ export interface RunHosts {
   readonly fleet: Fleet | null;
 }
 
-/** Uses the settings recorded when the run was started; those given now take precedence. */
+/** Uses the settings recorded when the run was started; those given now take precedence. A run from elsewhere has only those. */
 export function hostsOfRun(run: RecordedRun, given: GivenReach): Result<RunHosts, Failure> {
   const { folder, program } = run;
   const note = readStartNote(folder);
@@ -35,12 +38,14 @@ export function hostsOfRun(run: RecordedRun, given: GivenReach): Result<RunHosts
   const fleet = readFleet(given.fleetPath, note);
   if (!fleet.ok) return fleet;
   const plan = readPlanOfRun(folder);
+  if (isCopy(folder)) return hostsOfCopy(run, fleet.value, { reach, plan, logins: given.logins });
   const here = note?.thisMachine ?? null;
   const addressesOf = (host: HostId): readonly string[] =>
     plan === null ? [] : findOtherAddresses(plan.plan, [plan.before, plan.after], host);
   return ok({
     request: {
       reach,
+      logins: given.logins,
       destinations:
         given.fleetPath === null
           ? followFleet(
@@ -62,7 +67,16 @@ export function hostsOfRun(run: RecordedRun, given: GivenReach): Result<RunHosts
   });
 }
 
-interface GivenReach {
+function hostsOfCopy(
+  run: RecordedRun,
+  fleet: Fleet | null,
+  { logins, ...way }: Pick<HostsRequest, "reach" | "logins"> & { readonly plan: ReadPlan | null },
+): Result<RunHosts, Failure> {
+  if (fleet?.name !== run.program.fleet) return err(sayOfCopies.noFleet(run.program.runId));
+  return ok({ request: { ...reachCopy(run, { ...way, fleet }), logins }, fleet, clusters: fleet.clusters });
+}
+
+interface GivenReach extends Pick<HostsRequest, "logins"> {
   readonly reach: RunReach | null;
   readonly fleetPath: string | null;
 }

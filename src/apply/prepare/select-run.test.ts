@@ -54,7 +54,7 @@ describe("A run", () => {
     );
     const other = selectRun({ stateFolder, fleetPath: null, run: "r9" });
     expect(other.ok ? "" : `${other.error.message} ${other.error.hint}`).toContain(
-      `Run \`r9\` was not found in the state directory. Recent runs: \`${RUN}\`.`,
+      `Run \`r9\` was not found. Recent runs: \`${RUN}\`.`,
     );
   });
 

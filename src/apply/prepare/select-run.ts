@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { type JournalEntry, type RunProgram, type RunSummary, statusOf } from "#apply/engine/index.js";
-import { err, type Failure, type Fleet, ok, type Result } from "#model/index.js";
+import { err, type Failure, type Fleet, type HostId, ok, type Result } from "#model/index.js";
 import { loadFleet, realPlace } from "#workspace/index.js";
 import { say } from "./messages.js";
 import { JOURNAL } from "./open-journal.js";
@@ -74,6 +74,11 @@ export interface RecordedRun {
   readonly entries: readonly JournalEntry[];
   readonly program: RunProgram;
   readonly summary: RunSummary;
+}
+
+/** The hosts that have a step in a run, sorted. */
+export function listChangedHosts({ phases }: RunProgram): readonly HostId[] {
+  return [...new Set(phases.flatMap(({ steps }) => steps.map(({ host }) => host)))].sort();
 }
 
 /** Reads the journal of a run and verifies its chain. */

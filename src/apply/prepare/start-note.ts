@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { hostId, tryParseJson } from "#model/index.js";
+import { aboutSchema } from "./copies/lines.js";
 import type { HealthBaseline } from "./health/baseline.js";
 import { type RunFolder, readRunFile } from "./store/run-folder.js";
 
@@ -18,6 +19,8 @@ export const startSchema = z.strictObject({
   thisMachine: z.string().nullable(),
   accepted: z.array(z.string()).exactOptional(),
   skippedChecks: z.array(z.string()).exactOptional(),
+  /** Missing in a run of a release whose hosts kept no copy of it. */
+  about: aboutSchema.exactOptional(),
 });
 
 const names = z.array(z.string());

@@ -230,7 +230,7 @@ describe("apply", () => {
     const locked = {
       kind: "locked",
       message: "`h2` is locked by run `run-0` of `ann@desk`, which may still be active. Nothing was changed.",
-      hint: "Run `pointsman status run-0` on the machine that started it. If it is active, wait. If it was interrupted, run `pointsman resume run-0`. If its journal is lost, run `pointsman unlock run-0`.",
+      hint: "Run `pointsman status run-0`. If it is active, wait. If it was interrupted, run `pointsman resume run-0`. If its journal is lost, run `pointsman unlock run-0`.",
     };
     const byItsCheck = await stage.apply();
     expect(byItsCheck?.ok === false && byItsCheck.error).toMatchObject(locked);

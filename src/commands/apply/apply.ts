@@ -47,6 +47,8 @@ import {
 import { closeAfter } from "#hosts/collect/index.js";
 import { type Failure, ok, type Result, sha256Of } from "#model/index.js";
 import { few } from "#model/text/index.js";
+import { summarizePlan, viewPlan } from "#output/results/index.js";
+import { describeCheckout } from "#workspace/index.js";
 import { checkApproved } from "./check-approved.js";
 import { inspectAndAsk, type Looked } from "./inspect-hosts.js";
 
@@ -199,7 +201,7 @@ function keepTexts(folder: RunFolder, { program }: PreparedRun): void {
     if (text !== null) keepText(folder, sha256Of(text), text);
 }
 
-function startNoteOf(request: ApplyRequest, { hosts, fleet }: PreparedRun): string {
+function startNoteOf(request: ApplyRequest, { hosts, fleet, ready }: PreparedRun): string {
   const { fleetPath, reach, skippedChecks } = request;
   const accepted = [...(request.accepted ?? []), ...(fleet?.accept ?? [])];
   return renderStartNote({
@@ -210,6 +212,11 @@ function startNoteOf(request: ApplyRequest, { hosts, fleet }: PreparedRun): stri
     thisMachine: hosts.thisMachine,
     ...(accepted.length > 0 && { accepted }),
     ...(skippedChecks.length > 0 && { skippedChecks: [...skippedChecks] }),
+    about: {
+      change: ready.plan.to,
+      summary: summarizePlan(viewPlan(ready.plan, ready)),
+      commit: fleetPath === null ? null : describeCheckout(fleetPath),
+    },
   });
 }
 

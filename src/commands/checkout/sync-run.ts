@@ -4,6 +4,7 @@ import type { RunReport } from "#apply/engine/index.js";
 import {
   type HostsRequest,
   hostsOfRun,
+  isCopy,
   readPlanOfRun,
   readRun,
   readStartNote,
@@ -85,6 +86,7 @@ export function openRun(name: string | undefined, options: ReachOptions): Result
   const outcome = summary.ended?.kind;
   if (outcome !== "done" && outcome !== "rolled-back")
     return refuse("is neither done nor rolled back", "See `pointsman status`.");
+  if (isCopy(run.value.folder)) return refuse("was started on another machine", OTHERS_EDITS);
   if (program.policy.persist === "never" || program.phases.length === 0)
     return refuse("wrote no files", "To refresh the snapshot, run `pointsman collect`.");
   const read = readPlanOfRun(run.value.folder);
@@ -121,3 +123,7 @@ export async function isReplica({ reach }: HostsRequest, fleet: Fleet, fleetFile
   const labs = findKeptSshConfig(fleetFile)?.file === file ? null : await listLabs();
   return labs?.ok === true && labs.value.some(({ lab }) => lab?.sshConfig === file);
 }
+
+/** The advice after a run of another machine. The hosts keep no path or text of a checkout. */
+export const OTHERS_EDITS =
+  "Pull or revert its commit. To take the hosts' files instead, run `pointsman sync`.";

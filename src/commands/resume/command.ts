@@ -1,7 +1,14 @@
 import { join } from "node:path";
 import type { Command } from "commander";
 import type { RunStatus } from "#apply/engine/index.js";
-import type { ContinueRequest } from "#apply/prepare/index.js";
+import {
+  attemptRun,
+  type ContinueRequest,
+  type FetchRequest,
+  fetchRun,
+  isCopy,
+  withSharedLogins,
+} from "#apply/prepare/index.js";
 import type { PlanView } from "#output/results/index.js";
 import {
   addWatchOptions,
@@ -11,16 +18,15 @@ import {
   orFail,
   printReport,
   RunWatch,
-  readReach,
-  readSelection,
+  readWantedRun,
   usageFailure,
   type WatchOptions,
 } from "#output/terminal/index.js";
 import { readOutline } from "../apply/read-outline.js";
 import { addTimeOptions, readTimes, type TimeOptions } from "../apply/time-options.js";
-import { syncAfterRun } from "../checkout/sync-run.js";
+import { OTHERS_EDITS, syncAfterRun } from "../checkout/sync-run.js";
 import { runStatus } from "../status/status.js";
-import { resume } from "./resume.js";
+import { continueRun as continueHere, RESUMING, type RunDirection, type resume } from "./resume.js";
 
 /** The options for resuming or rolling back a run. */
 export interface ContinueOptions extends WatchOptions, TimeOptions {
@@ -37,11 +43,11 @@ export function registerResume(program: Command, context: CommandContext): void 
     .argument("[run]", "a run (default: the latest)")
     .summary("finish an interrupted run")
     .description(
-      "Reads the journal and each host's state, then continues the run. A phase that was being confirmed or rolled back is finished; any other is rolled back and repeated. Works on any machine that has the run's directory.",
+      "Reads the journal and each host's state, then continues the run. A phase that was being confirmed or rolled back is finished; any other is rolled back and repeated. Works from any clone that can log in to the hosts.",
     )
     .option("-y, --yes", "run as in a script; `resume` needs no confirmation");
   addContinueOptions(command).action((run: string | undefined, options: ContinueOptions) =>
-    continueRun({ run, options, verb: resume }, context),
+    continueRun({ run, options, direction: RESUMING }, context),
   );
 }
 
@@ -55,23 +61,35 @@ export function addContinueOptions(command: Command): Command {
 export interface Continuation {
   readonly run: string | undefined;
   readonly options: ContinueOptions;
-  readonly verb: typeof resume;
+  readonly direction: RunDirection;
   /** Builds the question to the operator. Missing: there is none. */
   readonly consent?: (watch: RunWatch, plan: PlanView | null) => NonNullable<ContinueRequest["mayRollBack"]>;
 }
 
-/** Continues a run and shows its progress. An unreadable journal is reported by the command itself, which may repair it. */
+/** Finds a run, here or on the hosts, and continues it. */
 export async function continueRun(
-  { run, options, verb, consent }: Continuation,
+  { run, ...continuation }: Continuation,
   context: CommandContext,
 ): Promise<void> {
-  const selection = readSelection(run, options);
-  const reach = readReach(options);
+  const wanted = readWantedRun(run, continuation.options, context);
+  // A mistake in the options is reported before any login.
+  readTimes(continuation.options);
+  await withSharedLogins(wanted, async (shared) => {
+    const { runId } = orFail(await attemptRun(() => fetchRun(shared, continuation.direction === RESUMING)));
+    await continueFoundRun({ ...shared, run: runId }, continuation, context);
+  });
+}
+
+/** Continues a run and shows its progress. An unreadable journal is reported by the command itself, which may repair it. */
+export async function continueFoundRun(
+  selection: FetchRequest,
+  { options, direction, consent }: Omit<Continuation, "run">,
+  context: CommandContext,
+): Promise<void> {
   const limits = readTimes(options);
-  const found = await runStatus({ ...selection, reach: null, asksHosts: false });
-  if (!found.ok && found.error.kind === "usage") orFail(found);
+  const found = await runStatus({ ...selection, asksHosts: false });
   const known = found.ok ? found.value : null;
-  if (verb === resume) refusePauses(known, context);
+  if (direction === RESUMING) refusePauses(known, context);
   const { plan = null, stages = [] } = known === null ? {} : readOutline(join(known.folder, "plan.json"));
   const watch = new RunWatch(
     options,
@@ -81,22 +99,27 @@ export async function continueRun(
   const request = {
     ...watch.surroundings,
     ...selection,
-    run: known?.runId ?? selection.run,
-    reach,
     limits,
     repairsJournal: options.repairJournal === true,
     isForced: options.force === true,
     accepted: options.accept ?? [],
     ...(consent && { mayRollBack: consent(watch, plan) }),
   };
-  const result = await watch.carryOut(() => verb(request));
+  const result = await watch.carryOut(() => continueHere(request, direction));
+  await selection.logins?.close();
   // Ctrl-C at the question declines the rollback.
   const isCalledOff = consent !== undefined && isInterruptedRefusal(result, watch);
   if (isCalledOff && !result.ok) return context.exitWith(EXIT.interrupted);
   const report = orFail(result);
   await printReport(report, options, context);
-  context.exitWith(isCalledOff ? EXIT.interrupted : exitOfRun(report, verb !== resume));
-  await syncAfterRun(report, options, context);
+  context.exitWith(isCalledOff ? EXIT.interrupted : exitOfRun(report, direction !== RESUMING));
+  const isEnded = report.outcome.kind === "done" || report.outcome.kind === "rolled-back";
+  if (known === null || !isCopy({ runId: known.runId, fleet: known.program.fleet, path: known.folder }))
+    await syncAfterRun(report, options, context);
+  else if (isEnded)
+    context.note(
+      `Your checkout was not changed, because the run was started on another machine. ${OTHERS_EDITS}\n`,
+    );
 }
 
 function isInterruptedRefusal(result: Awaited<ReturnType<typeof resume>>, watch: RunWatch): boolean {

@@ -18,10 +18,12 @@ import {
   clearRequests,
   continueWithout,
   cutTornTail,
+  fetchRun,
   findRecentTraces,
   findRemainingFaults,
   hostsOfRun,
   JOURNAL,
+  listChangedHosts,
   listLaterRuns,
   listRuns,
   openFileJournals,
@@ -30,6 +32,7 @@ import {
   type RecordedRun,
   type RunFolder,
   type RunHosts,
+  readFetchNote,
   readHealthNote,
   readPlanOfRun,
   readRollbackBaseline,
@@ -38,10 +41,12 @@ import {
   reviewHa,
   reviewRollback,
   say,
+  sayOfCopies,
   selectRun,
   takeRollbackBaseline,
   withFleetLock,
   withRollbackBaseline,
+  withSharedLogins,
 } from "#apply/prepare/index.js";
 import { closeAfter } from "#hosts/collect/index.js";
 import { err, type Failure, ok, type Result } from "#model/index.js";
@@ -51,24 +56,39 @@ import { err, type Failure, ok, type Result } from "#model/index.js";
  * if it must.
  */
 export function resume(request: ContinueRequest): Promise<Result<RunReport, Failure>> {
-  return continueRun(request, { work: resumeRun, mayHaveEnded: false });
+  return fetchAndContinue(request, RESUMING);
 }
 
-interface Continuation {
+/** The direction in which a run is continued. */
+export interface RunDirection {
   readonly work: typeof rollbackRun;
   readonly mayHaveEnded: boolean;
+}
+
+/** Towards the end that the journal has set. */
+export const RESUMING: RunDirection = { work: resumeRun, mayHaveEnded: false };
+
+/** Gets the run from the hosts first, where another machine may have begun or continued it. */
+export function fetchAndContinue(
+  request: ContinueRequest,
+  direction: RunDirection,
+): Promise<Result<RunReport, Failure>> {
+  return withSharedLogins(request, async (shared) => {
+    const folder = await attemptRun(() => fetchRun(shared, !direction.mayHaveEnded));
+    return folder.ok ? continueRun({ ...shared, run: folder.value.runId }, direction) : folder;
+  });
 }
 
 /** Opens a run under its lock and hands it to the rollout. */
 export function continueRun(
   request: ContinueRequest,
-  continuation: Continuation,
+  direction: RunDirection,
 ): Promise<Result<RunReport, Failure>> {
   return attemptRun(async () => {
     const folder = selectRun(request);
     if (!folder.ok) return folder;
     return withFleetLock(request.stateFolder, folder.value, () =>
-      continueLocked(request, folder.value, continuation),
+      continueLocked(request, folder.value, direction),
     );
   });
 }
@@ -76,20 +96,22 @@ export function continueRun(
 async function continueLocked(
   request: ContinueRequest,
   folder: RunFolder,
-  continuation: Continuation,
+  direction: RunDirection,
 ): Promise<Result<RunReport, Failure>> {
   if (request.repairsJournal) cutTornTail(join(folder.path, JOURNAL));
   const run = readRun(folder);
   if (!run.ok) return run;
   const { summary, entries } = run.value;
   if (isGivenUp(entries)) return err(say.givenUp(folder.runId));
-  if (!continuation.mayHaveEnded && !summary.canResume)
+  if (!direction.mayHaveEnded && !summary.canResume)
     return err(say.ended(folder.runId, summary.ended?.kind ?? "done"));
+  const differing = direction.mayHaveEnded ? [] : listDiffering(run.value);
+  if (differing.length > 0) return err(sayOfCopies.notResumed(folder.runId, differing));
   const limited = changeTimeLimits(run.value.program, request.limits ?? {});
   if (!limited.ok) return limited;
   const reached = hostsOfRun(run.value, request);
   if (!reached.ok) return reached;
-  if (continuation.mayHaveEnded && !(await mayRollBackAtOnce(request, run.value)))
+  if (direction.mayHaveEnded && !(await mayRollBackAtOnce(request, run.value)))
     return err(say.notRolledBack(folder.runId));
   return closeAfter(openHosts(reached.value.request), async (opened) => {
     const hasWork = isOpen(summary);
@@ -112,13 +134,23 @@ async function continueLocked(
       checks: [],
     };
     const worked = hasWork
-      ? await workOn({ ...ready, fleet }, request, continuation)
-      : await carryOut(ready, request, (ports) => continuation.work(entries, ports, program));
+      ? await workOn({ ...ready, fleet }, request, direction)
+      : await carryOut(ready, request, (ports) => direction.work(entries, ports, program));
     const report = { ...worked, notes: [...notes, ...worked.notes] };
     // A refused attempt also leaves the journal unchanged.
     const isIdle = report.entries.length === entries.length && report.outcome.kind === summary.ended?.kind;
     return ok(isIdle ? { ...report, notes: [...report.notes, say.nothingLeft()] } : report);
   });
+}
+
+/**
+ * The hosts that a run from elsewhere changes and may not command. Resuming without them would roll back the others. Before the first
+ * phase, it only unlocks those.
+ */
+function listDiffering({ folder, program, summary }: RecordedRun): readonly string[] {
+  const note = readFetchNote(folder);
+  if (note === null || note.isOwn || summary.phase === 0) return [];
+  return listChangedHosts(program).filter((host) => note.differing.includes(host));
 }
 
 /** Whether the run is unfinished, or has its changes in effect. */
@@ -140,7 +172,7 @@ async function mayRollBackAtOnce(
 async function workOn(
   run: ReadyRun & Pick<RunHosts, "fleet">,
   request: ContinueRequest,
-  { work, mayHaveEnded }: Continuation,
+  { work, mayHaveEnded }: RunDirection,
 ): Promise<RunReport> {
   const entries = [...run.journal.entries()];
   const begins = mayHaveEnded && isFinished(entries);

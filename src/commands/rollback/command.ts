@@ -3,7 +3,7 @@ import { type CommandContext, gather, usageFailure } from "#output/terminal/inde
 import { addContinueOptions, type ContinueOptions, continueRun } from "../resume/command.js";
 import { consentToRollback } from "./consent.js";
 import { printUndo } from "./print-undo.js";
-import { rollback } from "./rollback.js";
+import { ROLLING_BACK } from "./rollback.js";
 
 interface RollbackOptions extends ContinueOptions {
   readonly asChange?: true;
@@ -44,7 +44,12 @@ async function runRollback(
   }
   const given = { isGiven: options.yes === true, style: context.terminal.style };
   await continueRun(
-    { run, options, verb: rollback, consent: (watch, plan) => consentToRollback({ ...given, watch, plan }) },
+    {
+      run,
+      options,
+      direction: ROLLING_BACK,
+      consent: (watch, plan) => consentToRollback({ ...given, watch, plan }),
+    },
     context,
   );
 }

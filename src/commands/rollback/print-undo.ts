@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { readRun, selectRun } from "#apply/prepare/index.js";
+import { attemptRun, fetchRun, readRun } from "#apply/prepare/index.js";
 import { invertPlan } from "#edit/change-file/index.js";
 import { inlineYaml } from "#formats/document/index.js";
 import { failure } from "#model/index.js";
@@ -9,17 +9,18 @@ import {
   CommandFailure,
   orFail,
   type ReachOptions,
-  readSelection,
+  readWantedRun,
 } from "#output/terminal/index.js";
 import { loadPlan } from "#workspace/index.js";
 
-/** Prints the change file that undoes a finished run, from the run's own copy of its plan. Contacts no host. */
+/** Prints the change file that undoes a finished run, from the run's own copy of its plan. Changes no host. */
 export async function printUndo(
   run: string | undefined,
   options: ReachOptions,
   context: CommandContext,
 ): Promise<void> {
-  const { folder, program, summary } = orFail(readRun(orFail(selectRun(readSelection(run, options)))));
+  const found = orFail(await attemptRun(() => fetchRun(readWantedRun(run, options, context), false)));
+  const { folder, program, summary } = orFail(readRun(found));
   const refuse = (why: string, hint: string): CommandFailure =>
     new CommandFailure(
       failure("refused", `No change file can be made for run \`${folder.runId}\`: ${why}.`, { hint }),

@@ -1,5 +1,6 @@
 import type { Command } from "commander";
 import type { RunStatus } from "#apply/engine/index.js";
+import { attemptRun, type FetchRequest, fetchHistory, fetchRun } from "#apply/prepare/index.js";
 import {
   renderAudit,
   renderRunList,
@@ -12,11 +13,10 @@ import {
   type CommandContext,
   orFail,
   type ReachOptions,
-  readReach,
-  readSelection,
+  readWantedRun,
   usageFailure,
 } from "#output/terminal/index.js";
-import { listRunsOfFleet } from "./list-runs.js";
+import { listRunsWith } from "./list-runs.js";
 import { runStatus } from "./status.js";
 
 interface StatusOptions extends ReachOptions {
@@ -37,8 +37,8 @@ export function registerStatus(program: Command, context: CommandContext): void 
       "Shows the progress of a run and the rollback timer of each host. Safe to use while the run is active.",
     );
   addReachOptions(command)
-    .option("--list", "list the fleet's runs, newest first")
-    .option("--no-hosts", "read only the journal; connect to no host")
+    .option("--list", "list the fleet's runs from all machines, newest first")
+    .option("--no-hosts", "read only the state directory; connect to no host")
     .option("--audit", "print the journal as a Markdown audit log")
     .option("--json", "print JSON")
     .action((run: string | undefined, options: StatusOptions) => showStatus(run, options, context));
@@ -51,16 +51,29 @@ async function showStatus(
 ): Promise<void> {
   if (options.audit === true && options.json === true)
     throw usageFailure("`--audit` and `--json` cannot be used together.", "Omit one of them.");
+  const wanted = readWantedRun(run, options, context);
   if (options.list === true) {
     if (run !== undefined || options.audit === true)
       throw usageFailure("`--list` cannot be used with a run or with `--audit`.", "Omit one of them.");
-    const runs = orFail(await listRunsOfFleet(readSelection(run, options)));
-    return context.print(options.json === true ? renderRunListJson(runs) : renderRunList(runs));
+    return showList(wanted, options, context);
   }
-  const asksHosts = options.hosts && options.audit !== true;
-  const request = { ...readSelection(run, options), reach: readReach(options), asksHosts };
-  const status = orFail(await runStatus(request));
+  // The audit needs the journal from the hosts, but not their state.
+  const audited =
+    options.audit && options.hosts ? orFail(await attemptRun(() => fetchRun(wanted, false))) : null;
+  const asksHosts = options.hosts && audited === null;
+  const status = orFail(await runStatus({ ...wanted, run: audited?.runId ?? wanted.run, asksHosts }));
   await context.print(render(status, options, context));
+}
+
+async function showList(
+  wanted: FetchRequest,
+  options: StatusOptions,
+  context: CommandContext,
+): Promise<void> {
+  const { runs: history = [], silent = [] } = options.hosts ? await fetchHistory(wanted) : {};
+  const runs = orFail(await listRunsWith(wanted, history));
+  for (const line of silent) context.note(`Warning: The list may be incomplete. ${line}\n`);
+  await context.print(options.json === true ? renderRunListJson(runs) : renderRunList(runs));
 }
 
 function render(status: RunStatus, { audit, json }: StatusOptions, context: CommandContext): string {

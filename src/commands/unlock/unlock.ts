@@ -1,8 +1,11 @@
-import { HostClient, type HostProgram } from "#apply/engine/index.js";
+import { type Courier, HostClient, type HostProgram, type Journal } from "#apply/engine/index.js";
 import {
   attemptRun,
+  buildCourier,
   DEFAULT_POLICY,
+  fetchRun,
   hostsOfRun,
+  listAskable,
   type NamedReach,
   openFileJournals,
   openHosts,
@@ -10,10 +13,10 @@ import {
   type RunSelection,
   readHostProgram,
   readRun,
-  selectRun,
   stateFoldersOf,
   whoRunsThis,
   withFleetLock,
+  withSharedLogins,
 } from "#apply/prepare/index.js";
 import { closeAfter, openReachTo } from "#hosts/collect/index.js";
 import { inParallel } from "#hosts/probe/index.js";
@@ -58,29 +61,59 @@ const AT_ONCE = 16;
  * without the run's journal. Refuses while one of its rollback timers is running.
  */
 export function unlock(request: UnlockRequest): Promise<Unlocked> {
-  return attemptRun(async () => {
-    const folder = selectRun(request);
-    if (!folder.ok) return unlockFleet(request, folder.error);
-    return withFleetLock(request.stateFolder, folder.value, async () => {
-      const run = readRun(folder.value);
-      return run.ok ? unlockRecorded(run.value, request) : unlockFleet(request, run.error);
-    });
+  return attemptRun(() => withSharedLogins(request, findAndUnlock));
+}
+
+async function findAndUnlock(request: UnlockRequest): Promise<Unlocked> {
+  const folder = await fetchRun(request, false);
+  if (!folder.ok) return unlockFleet(request, folder.error);
+  return withFleetLock(request.stateFolder, folder.value, async () => {
+    const run = readRun(folder.value);
+    return run.ok ? unlockRecorded(run.value, request) : unlockFleet(request, run.error);
   });
 }
 
 async function unlockRecorded(run: RecordedRun, request: UnlockRequest): Promise<Unlocked> {
   const reached = hostsOfRun(run, request);
   if (!reached.ok) return reached;
-  const result = await closeAfter(openHosts(reached.value.request), ({ reach, hostProgram }) =>
-    unlockHosts(request.run, { hosts: run.program.hosts, reach, hostProgram }),
+  // Unlocking takes no command from the run, and is the way out for a host whose copy differs.
+  const { admit, ...unguarded } = reached.value.request;
+  const { fleet } = reached.value;
+  const hosts = run.program.hosts.filter(
+    (host) => !admit || !fleet || listAskable(fleet, unguarded.reach).includes(host),
   );
-  if (result.ok && run.summary.canResume) await record(run, result.value);
-  return result;
+  return closeAfter(openHosts(unguarded), async ({ reach, hostProgram }) => {
+    const result = await unlockHosts(request.run, { hosts, reach, hostProgram });
+    if (!result.ok || !run.summary.canResume) return result;
+    const journal = await openFileJournals({ now: () => new Date().toISOString() })(
+      run.folder.path,
+      "continue",
+    );
+    await record(journal, run, result.value);
+    const unlocked = result.value.flatMap(({ host, wasLocked }) => (wasLocked ? host : []));
+    const courier = buildCourier(run.folder, journal, run.program);
+    await inParallel(
+      openClients(request.run, { hosts: unlocked, reach, hostProgram }, courier),
+      AT_ONCE,
+      share,
+    );
+    return result;
+  });
+}
+
+/** The fleet's history then shows that the run was given up. */
+async function share(client: HostClient): Promise<void> {
+  await client.observe();
+  await client.share();
+  await client.renew();
 }
 
 /** A run that had reached its end, and only kept a lock, is not given up. */
-async function record({ folder, summary }: RecordedRun, hosts: readonly UnlockedHost[]): Promise<void> {
-  const journal = await openFileJournals({ now: () => new Date().toISOString() })(folder.path, "continue");
+async function record(
+  journal: Journal,
+  { folder, summary }: RecordedRun,
+  hosts: readonly UnlockedHost[],
+): Promise<void> {
   const free = hosts.filter(({ problem }) => problem === null).map(({ host }) => host);
   if (free.length === 0) return;
   const round = { verb: "unclaim", record: folder.runId } as const;
@@ -121,13 +154,19 @@ interface Hosts {
   readonly hostProgram: HostProgram;
 }
 
-async function unlockHosts(run: string, { hosts, reach, hostProgram }: Hosts): Promise<Unlocked> {
+function openClients(
+  run: string,
+  { hosts, reach, hostProgram }: Hosts,
+  courier?: Courier,
+): readonly HostClient[] {
   const { requestTimeoutMs } = DEFAULT_POLICY;
   // Only a controller of the run may replace the older host program that it has left.
-  const speaker = { run, controller: "unlock", predecessors: "any" } as const;
-  const clients = hosts.map(
-    (host) => new HostClient({ host, reach, hostProgram, requestTimeoutMs, speaker }),
-  );
+  const speaker = { run, controller: "unlock", predecessors: "any", courier } as const;
+  return hosts.map((host) => new HostClient({ host, reach, hostProgram, requestTimeoutMs, speaker }));
+}
+
+async function unlockHosts(run: string, hosts: Hosts): Promise<Unlocked> {
+  const clients = openClients(run, hosts);
   try {
     const seen = await inParallel(clients, AT_ONCE, (client) => inspect(client, run));
     const timed = seen.find(({ secondsLeft }) => secondsLeft !== null);

@@ -39,6 +39,7 @@ export {
   type ReachOptions,
   readReach,
   readSelection,
+  readWantedRun,
 } from "./run/run-options.js";
 export { addRequest } from "./run/send-request.js";
 export {

@@ -1,14 +1,21 @@
 import type { HostId } from "#model/index.js";
 import { passTrial } from "../gates/gate.js";
 import { confirm, recordOf, revert } from "../host-client/subcommands.js";
-import { confirmedHosts, holders, type RecordStanding, recordsOf } from "../journal/where-it-stood.js";
+import {
+  confirmedHosts,
+  holders,
+  isKept,
+  type RecordStanding,
+  recordsOf,
+} from "../journal/where-it-stood.js";
 import { append, type RunContext, speakTo, standingOf } from "../rounds/context.js";
 import { type Halt, halt } from "../rounds/halt.js";
 import { waitForRollbackTimers } from "../rounds/rollback-timers.js";
-import { failuresOf, goRound, hostsWith, type RoundReplies } from "../rounds/round.js";
+import { askEach, failuresOf, goRound, hostsWith, type RoundReplies } from "../rounds/round.js";
 import { holdServices, stoppedIn } from "../rounds/services.js";
 import { patienceMsOf } from "../terms/restart-time.js";
 import type { HostStep, RunPhase } from "../terms/run-program.js";
+import { hasGuardedSteps } from "../terms/run-rules.js";
 import { messages } from "../wording/messages.js";
 import { applyTogether, armAll, nextTrial } from "./arming.js";
 
@@ -31,6 +38,37 @@ export async function carryConfirm(run: RunContext, phase: RunPhase): Promise<Ha
     const halted = await tryAgain(run, phase, open);
     if (halted !== null) return halted;
   }
+}
+
+/**
+ * The same for a decision that this machine knows only from the hosts, any of which could have made it up. Hosts that have applied and
+ * are not confirmed roll back first, and so pass a new gate like those whose timers have fired.
+ */
+export async function confirmAfterNewGate(run: RunContext, phase: RunPhase): Promise<Halt | null> {
+  const changed = phase.steps.map(({ host }) => host);
+  const statuses = await askEach(run, changed, ({ client }) => client.observe());
+  for (const { id, hosts: told } of recordsOf(standingOf(run), phase.number)) {
+    const hosts = [...statuses].flatMap(([host, status]) => {
+      if (status.kind === "done") return recordOf(status.value, id)?.state === "switched" ? host : [];
+      // A host that is silent now would be confirmed as soon as it answers.
+      return told.has(host) && !isKept(told.get(host)) ? host : [];
+    });
+    const halted = await revertThese(run, phase, { record: id, hosts });
+    if (halted !== null) return halted;
+  }
+  return carryConfirm(run, phase);
+}
+
+async function revertThese(run: RunContext, phase: RunPhase, those: Those): Promise<Halt | null> {
+  const replies = await goRound(run, {
+    verb: "revert",
+    ...those,
+    act: (to) => revert(to, those.record, false, { patienceMs: patienceMsOf(phase) }),
+  });
+  const [failure] = failuresOf(replies);
+  return failure === undefined
+    ? null
+    : halt(messages.notTakenBack([failure.host], messages.reply(failure.reply)));
 }
 
 function openSteps(run: RunContext, phase: RunPhase): readonly HostStep[] {
@@ -98,6 +136,10 @@ async function tryAgain(run: RunContext, phase: RunPhase, steps: readonly HostSt
     const halted = await clearTheWay(run, phase, host);
     if (halted !== null) return halted;
   }
+  // The state that a guarded gate compares with has stayed on the other machine.
+  const needsState = run.ports.isFetched === true && hasGuardedSteps(phase);
+  const obstacles = (needsState && (await run.ports.beforeGuarded?.(phase))) || [];
+  if (obstacles.length > 0) return halt(obstacles.join("; "));
   const running = await holdServices(run, stoppedIn(run, phase));
   if (running !== null) return halt(running);
   const trial = nextTrial(run, phase, steps);
@@ -120,14 +162,8 @@ async function clearTheWay(run: RunContext, phase: RunPhase, host: HostId): Prom
     if (record.isCovered && now?.state === "switched")
       return halt(messages.refusesConfirm(host, lastNote(run, record, host)));
     if (now?.state === "failed") return halt(messages.notAsSwitched(host, now));
-    const replies = await goRound(run, {
-      verb: "revert",
-      record: record.id,
-      hosts: [host],
-      act: (to) => revert(to, record.id, false, { patienceMs: patienceMsOf(phase) }),
-    });
-    const [failure] = failuresOf(replies);
-    if (failure !== undefined) return halt(messages.notTakenBack([host], messages.reply(failure.reply)));
+    const halted = await revertThese(run, phase, { record: record.id, hosts: [host] });
+    if (halted !== null) return halted;
   }
   return null;
 }

@@ -5,7 +5,7 @@ import {
   type HostSession,
   STATE_FOLDER,
 } from "#model/index.js";
-import type { HostProgram } from "../ports/ports.js";
+import type { Courier, HostProgram } from "../ports/ports.js";
 import { parseStatus, reasonOf, whyOf } from "../protocol/parse-answers.js";
 import type { HostStatus } from "../terms/host-record.js";
 import type { HostReply } from "../terms/host-reply.js";
@@ -31,6 +31,7 @@ sync -d "$folder" "$folder/.." 2>/dev/null || sync
 
 /** Exit codes of shells that cannot find their script: POSIX specifies 127; dash and busybox used 2 before. */
 const NOT_FOUND: readonly number[] = [127, 2];
+const BAD_USAGE = 64;
 
 /** What a client needs to know of its host. */
 export interface HostClientOptions {
@@ -49,7 +50,18 @@ export interface Speaker {
   readonly controller: string;
   /** The controllers it may replace, as listed in the journal; `any`: any controller. */
   readonly predecessors: readonly string[] | "any";
+  /** Missing if the hosts keep no copy of the run. */
+  readonly courier?: Courier | undefined;
 }
+
+/** The first line of an answer if the host has stored the parcel. */
+const STORED = "copied\n";
+
+/** The subcommands about a run that read input of their own, and so cannot carry a parcel. */
+const WITH_INPUT: readonly string[] = ["stage", "trial-boot"];
+
+/** A parcel that travels alone is not worth a long wait. */
+const SHARING_MS = 5000;
 
 /**
  * The client of one host's host program. It sends each request once; the caller that observes the host (`carryOut`) decides whether to
@@ -84,13 +96,49 @@ export class HostClient {
     if (subcommand === "claim") return this.#claim(speaker);
     const had = this.#hasClaimed ? null : await this.#claim(speaker);
     if (had !== null && had.kind !== "done") return had;
-    return this.#send([subcommand, `${id}@${speaker.controller}`, ...rest], input, timeoutMs);
+    const named = [subcommand, `${id}@${speaker.controller}`, ...rest];
+    return WITH_INPUT.includes(subcommand)
+      ? this.#send(named, input, timeoutMs)
+      : this.#carry(named, timeoutMs);
+  }
+
+  /** Sends the entries of the journal that no request has carried, if there is a session. The host refuses any controller but its own. */
+  async share(): Promise<void> {
+    const { speaker } = this.#options;
+    const parcel = this.#session === null ? null : speaker?.courier?.(this.host);
+    if (!speaker || !parcel) return;
+    const reply = await this.glance(
+      ["copy", `${speaker.run}@${speaker.controller}`],
+      parcel.text,
+      SHARING_MS,
+    );
+    if (reply.kind === "done" && reply.value === STORED) parcel.onStored();
+  }
+
+  /** The host stores the parcel before it acts, so its copy announces whatever it has done. */
+  async #carry(args: readonly string[], timeoutMs: number): Promise<HostReply<string>> {
+    const parcel = this.#options.speaker?.courier?.(this.host);
+    const reply = await this.#send(args, parcel?.text ?? "", timeoutMs);
+    if (reply.kind !== "done" || !reply.value.startsWith(STORED)) return reply;
+    parcel?.onStored();
+    return { kind: "done", value: reply.value.slice(STORED.length) };
   }
 
   /** Sends a read-only subcommand, without a controller's name. Retries once over a fresh session if the answer is lost. */
   async look(args: readonly string[]): Promise<HostReply<string>> {
     const first = await this.#send(args, "", this.requestTimeoutMs);
     return first.kind === "unknown" ? this.#send(args, "", this.requestTimeoutMs) : first;
+  }
+
+  /**
+   * Returns the host's copy of a run, or with null the lines that describe all its runs. A host without the host program, or with that of
+   * a release that kept no copies, has none.
+   */
+  async readCopy(run: string | null): Promise<HostReply<string>> {
+    const words = ["sh", `${this.#folder()}/pointsman-host`, "runs", ...(run === null ? [] : [run])] as const;
+    const answer = await this.#run(words, "");
+    const hasNone = answer.kind === "ended" && [...NOT_FOUND, BAD_USAGE].includes(answer.code);
+    return hasNone ? { kind: "done", value: "" } : replyOf(answer);
   }
 
   /**
@@ -112,7 +160,7 @@ export class HostClient {
 
   async #claim({ run, controller, predecessors }: Speaker): Promise<HostReply<string>> {
     const before = predecessors === "any" ? [predecessors] : predecessors;
-    const reply = await this.#send(["claim", `${run}@${controller}`, ...before], "", this.requestTimeoutMs);
+    const reply = await this.#carry(["claim", `${run}@${controller}`, ...before], this.requestTimeoutMs);
     this.#hasClaimed ||= reply.kind === "done";
     return reply;
   }
@@ -247,7 +295,8 @@ function replyOf(answer: HostAnswer): HostReply<string> {
     whyOf(answer.stdout) || answer.stderr.trim().split("\n").at(-1) || messages.noWords(answer.code);
   if (answer.code === 0) return { kind: "done", value: answer.stdout };
   const reason = reasonOf(answer.stdout);
-  if (answer.code === 3 || answer.code === 64) return { kind: "refused", why, ...(reason && { reason }) };
+  if (answer.code === 3 || answer.code === BAD_USAGE)
+    return { kind: "refused", why, ...(reason && { reason }) };
   if (answer.code === 4) return { kind: "failed", why };
   return { kind: "unknown", why: messages.strangeCode(answer.code, why) };
 }

@@ -73,6 +73,8 @@ export interface RunStatus {
   readonly outcome: RunOutcome | null;
   /** The process that works on it now, or null. */
   readonly controller: { readonly pid: number; readonly machine: string } | null;
+  /** Set if another machine has worked on it last. Whether that is still at work cannot be told from here. */
+  readonly isElsewhere?: true;
   /** The hosts' current status; empty if they were not asked. */
   readonly hosts: readonly HostNow[];
   /** The hosts whose login failed. */
@@ -92,6 +94,7 @@ export interface HostNow {
 export interface RunListing {
   readonly runId: string;
   readonly fleet: string;
+  /** Empty if the state directory does not have it. */
   readonly folder: string;
   readonly state: RunOutcome["kind"] | "running" | "not-finished" | "unreadable";
   readonly started: string | null;
@@ -102,4 +105,6 @@ export interface RunListing {
   readonly change: string | null;
   /** What its plan changes, in one line for people. */
   readonly summary?: string | null;
+  /** The commit of the checkout in which it began, with `-dirty` if tracked files differed from that. */
+  readonly commit?: string | null;
 }

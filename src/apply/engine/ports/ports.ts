@@ -25,6 +25,16 @@ export interface Journal {
   readonly append: (entry: NewJournalEntry) => Promise<void>;
 }
 
+/** What a host lacks of a run's copy, as the input of a request. */
+interface Parcel {
+  readonly text: string;
+  /** Called once the host has stored it. */
+  readonly onStored: () => void;
+}
+
+/** Packs what a host must have before it acts on the journal's latest entry; null if it has that. */
+export type Courier = (host: HostId) => Parcel | null;
+
 /** Measures cells from the hosts' own view. A cell that could not be measured is not a disagreement: it says so. */
 export type MeasureCells = (
   cells: readonly Cell[],
@@ -110,6 +120,10 @@ export interface RenewalWatch {
 export interface RunPorts {
   readonly reach: HostReach;
   readonly journal: Journal;
+  /** Missing if the hosts keep no copy of the run. */
+  readonly courier?: Courier | undefined;
+  /** Set if entries of the journal came from the hosts. Its decisions to confirm then count only after a new gate. */
+  readonly isFetched?: boolean;
   readonly measure: MeasureCells;
   readonly health: MeasureHealth;
   /** Missing: none are known. */

@@ -26,6 +26,7 @@ export async function askBoot(
   const { client } = speakTo(run, host);
   const words = ["trial-boot", program.runId, action];
   const moving = [...program.movingAddresses, ...listElectedOn(program, host)].map((each) => `${each}\n`);
+  await client.share();
   const reply = await (action === "start"
     ? client.tell([...words, String(rebootSecondsOf(program.policy))], moving.join(""))
     : client.tell(words, "", Math.max(COPYING_MS, client.requestTimeoutMs)));

@@ -1,6 +1,6 @@
 import { answerName, type ManualStepsQuestion, questionName } from "../journal/manual-steps.js";
 import { messages } from "../wording/messages.js";
-import { leaveIfWished, note, type RunContext } from "./context.js";
+import { leaveIfWished, note, type RunContext, shareJournal } from "./context.js";
 import { extendServices } from "./services.js";
 
 /** Nothing is armed while the operator walks to a device; a day is always enough. */
@@ -13,8 +13,10 @@ export async function askForIt(run: RunContext, question: ManualStepsQuestion): 
   const detail = messages.askedByHand(question);
   const { phase, way, isAhead } = question;
   await note(run, isAhead ? `asked-if-ready-${phase}` : questionName(question), detail);
+  await shareJournal(run);
   if (!(await waitForIt(run, question, detail))) return false;
   await note(run, isAhead ? "ready-at-switch" : answerName(phase, way), run.ports.by ?? "");
+  await shareJournal(run);
   return true;
 }
 

@@ -35,9 +35,9 @@ export function openRun(
   ports: RunPorts,
   predecessors: Speaker["predecessors"],
 ): RunContext {
-  const { reach, hostProgram, controller } = ports;
+  const { reach, hostProgram, controller, courier } = ports;
   const { requestTimeoutMs } = program.policy;
-  const speaker = { run: program.runId, controller, predecessors };
+  const speaker = { run: program.runId, controller, predecessors, courier };
   const clients = new Map(
     program.hosts.map((host) => [
       host,
@@ -54,8 +54,14 @@ export function openRun(
   };
 }
 
-/** Closes all sessions. */
+/** Brings the hosts' copies of the journal up to date, when no request is about to do that. */
+export async function shareJournal(run: RunContext): Promise<void> {
+  await Promise.all([...run.clients.values()].map((client) => client.share()));
+}
+
+/** Tells the hosts how the run has ended, unless the operator wants to leave at once, and closes all sessions. */
 export async function closeRun(run: RunContext): Promise<void> {
+  if (run.ports.control.wish() !== "leave") await shareJournal(run);
   await Promise.all([...run.clients.values()].map((client) => client.renew()));
 }
 

@@ -1,7 +1,7 @@
 import type { HostProgram, HostStatus, LoginErrors, MeasureCells } from "#apply/engine/index.js";
 import type { CollectedSnapshot } from "#hosts/collect/index.js";
 import type { SessionOf } from "#hosts/probe/index.js";
-import type { SshReach } from "#hosts/transport/index.js";
+import type { Reach, SshReach } from "#hosts/transport/index.js";
 import type { HostId, HostReach, LoginFailure, Result, Segment } from "#model/index.js";
 import type { PipeTo } from "../systems/copy-system.js";
 
@@ -36,4 +36,12 @@ export interface OpenedHosts {
   readonly proxyOf?: SshReach["proxyOf"] | undefined;
   /** Closes every session. Idempotent. */
   readonly close: () => Promise<void>;
+}
+
+/** The transport below those connections. */
+export interface OpenedReach extends Pick<OpenedHosts, "hasPinned" | "proxyOf"> {
+  readonly reach: Reach;
+  /** The host program's directory on a host, based only on how the host is reached. */
+  readonly folderOf: (host: HostId) => string;
+  readonly pipeTo: PipeTo;
 }

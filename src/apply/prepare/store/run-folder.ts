@@ -22,13 +22,18 @@ function folderNameOf(fleet: string): string {
   return plain === "" ? "%" : plain;
 }
 
+/** The place of a run's directory, which need not exist. */
+export function runFolderOf(stateFolder: string, run: Pick<RunFolder, "fleet" | "runId">): RunFolder {
+  return { ...run, path: join(stateFolder, folderNameOf(run.fleet), "runs", run.runId) };
+}
+
 /** Creates the directory of a new run with its initial files. */
 export function createRunFolder(
   stateFolder: string,
   run: { readonly fleet: string; readonly runId: string },
   files: ReadonlyMap<string, string>,
 ): RunFolder {
-  const folder = { ...run, path: join(stateFolder, folderNameOf(run.fleet), "runs", run.runId) };
+  const folder = runFolderOf(stateFolder, run);
   makeFolder(join(folder.path, "requests"));
   makeFolder(join(folder.path, "texts"));
   for (const [name, text] of files) createFile(join(folder.path, name), text);

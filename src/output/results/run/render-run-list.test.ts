@@ -24,6 +24,12 @@ it("Runs are listed one to a line, with their fleet only if there are several", 
   ]);
   expect(renderRunList([DONE, { ...LOST, fleet: "lab" }])).toMatch(/^r1 +lab +Unreadable/m);
   expect(renderRunList([{ ...DONE, summary: "MTU 1500 -> 9000" }])).toMatch(/4 hosts {2}MTU 1500 -> 9000\n$/);
+  expect(renderRunList([{ ...DONE, commit: `${"5d4c6299".repeat(5)}-dirty` }, LOST]).split("\n")).toEqual([
+    "RUN  STATE        BY        COMMIT          HOSTS    CHANGE",
+    "r2   Rolled back  ann@desk  5d4c6299-dirty  4 hosts  mtu.yaml",
+    "r1   Unreadable   -         -               -        -",
+    "",
+  ]);
   expect(renderRunList([])).toBe("No runs found.\n");
 });
 

@@ -12,17 +12,27 @@ const STATES = {
 /** More hosts than this are counted instead of named. */
 const MOST_NAMED = 3;
 
-/** One line for each run. The fleet is shown only if there are several. */
+/** One line for each run. Its ID tells when it began. The fleet is shown only if there are several, and the commit if any is known. */
 export function renderRunList(runs: readonly RunListing[]): string {
   if (runs.length === 0) return "No runs found.\n";
   const hasFleets = new Set(runs.map(({ fleet }) => fleet)).size > 1;
+  const hasCommits = runs.some(({ commit }) => commit);
   const rows = [
-    ["RUN", ...(hasFleets ? ["FLEET"] : []), "STATE", "BY", "HOSTS", "CHANGE"],
-    ...runs.map(({ runId, fleet, state, by, hosts, change, summary }) => [
+    [
+      "RUN",
+      ...(hasFleets ? ["FLEET"] : []),
+      "STATE",
+      "BY",
+      ...(hasCommits ? ["COMMIT"] : []),
+      "HOSTS",
+      "CHANGE",
+    ],
+    ...runs.map(({ runId, fleet, state, by, hosts, change, summary, commit }) => [
       runId,
       ...(hasFleets ? [fleet] : []),
       STATES[state],
       by || "-",
+      ...(hasCommits ? [commit?.replace(/^(\w{8})\w*/, "$1") ?? "-"] : []),
       hosts.length > MOST_NAMED ? plural(hosts.length, "host") : hosts.join(",") || "-",
       summary || change || "-",
     ]),

@@ -41,6 +41,10 @@ function describeUnfinished(status: RunStatus, style: TextStyle): string {
   const last = entries.at(-1);
   const since = last === undefined ? "" : ` Last activity: ${last.time}.`;
   const timers = mayHaveTimers(status) ? " Hosts with a rollback timer will roll back." : "";
+  if (status.isElsewhere) {
+    const by = entries.flatMap((entry) => ("by" in entry ? entry.by : [])).at(-1);
+    return `${style.yellow("Not finished:")} ${nameRun(status)}\nIt was last run by \`${by}\`, and may still be active there.${since}`;
+  }
   return controller === null
     ? `${style.yellow("Not finished:")} ${nameRun(status)}\nNo process is running it.${timers}${since}`
     : `${style.bold("Running:")} ${nameRun(status)}\nProcess ${controller.pid} on ${controller.machine} is running it.${since}`;
@@ -65,6 +69,11 @@ function next(status: RunStatus): readonly string[] {
   if (outcome === null && controller !== null)
     return [`To stop and roll back, run \`pointsman abort ${runId}\`.`, ...waitsFor(status)];
   if (isGivenUp(entries)) return say.nextAfterUnlock;
+  if (outcome === null && status.isElsewhere)
+    return [
+      `If it is no longer active, finish it with \`pointsman resume ${runId}\`.`,
+      `To stop it in any case and roll back, run \`pointsman abort ${runId}\`.`,
+    ];
   const [strange] = outcome === null || outcome.kind === "left" ? contradictions(entries, hosts) : [];
   if (strange !== undefined) return say.nextWhereHostsDiffer(strange, runId);
   return say.nextLines(outcome ?? { kind: "left", armed: [] }, runId, isRollbackAsked(entries));

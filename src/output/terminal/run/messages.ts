@@ -66,6 +66,9 @@ export const say = {
     request === "abort"
       ? `Asked run ${run} to stop and roll back.\nNext: Follow it with \`pointsman status ${run}\`.`
       : `Sent the confirmation to run ${run}.\nNext: Follow it with \`pointsman status ${run}\`.`,
+  elsewhere: (run: string): string => `Nothing was confirmed: run ${run} is controlled from another machine.`,
+  elsewhereHint: (run: string): string =>
+    `Confirm it on that machine, or take it over with \`pointsman resume ${run}\`.`,
   wishUnheard: (request: "abort" | "confirm", run: string): string =>
     request === "abort"
       ? `Nothing to abort: run ${run} is not active. Unconfirmed hosts roll back automatically.\nNext: To undo the run, use \`pointsman rollback ${run}\`.`

@@ -1,7 +1,9 @@
 import type { Command } from "commander";
-import type { NamedReach, RunSelection } from "#apply/prepare/index.js";
+import type { FetchRequest, NamedReach, RunSelection } from "#apply/prepare/index.js";
 import { findWorkingState } from "#workspace/index.js";
 import { usageFailure } from "../command-failure.js";
+import type { CommandContext } from "../context.js";
+import { withKeptSshConfig } from "../kept-ssh-config.js";
 import { stateFolder } from "../state-folder.js";
 
 /** The options that select runs and say how to reach hosts, shared by all run commands. */
@@ -49,5 +51,20 @@ export function readSelection(run: string | undefined, options: ReachOptions): R
     fleetPath: options.fleet ?? null,
     run: run ?? null,
     ...(found !== null && { defaultFleetPath: found }),
+  };
+}
+
+/** The same for a command that also looks for the run on the hosts. */
+export function readWantedRun(
+  run: string | undefined,
+  options: ReachOptions,
+  context: Pick<CommandContext, "note">,
+): FetchRequest & { readonly reach: NamedReach | null } {
+  let kept: NamedReach | undefined;
+  return {
+    ...readSelection(run, options),
+    reach: readReach(options),
+    reachOfFleet: (fleet) =>
+      (kept ??= readReach(withKeptSshConfig({ fleet }, context)) ?? { kind: "ssh", configFile: null }),
   };
 }
