@@ -389,3 +389,19 @@ describe("Before a reboot, the same reading names", () => {
     expect(findRuntimeFacts(answers, undefined)?.map(({ name }) => name)).toEqual(names);
   });
 });
+
+it("A rollback after a takeover may remove the files in `/run` that its first reading has, and no others", async () => {
+  const read = (parts: Parts) =>
+    parseReading(answer({ ...HOST, ...parts }), { addresses: new Set(), networks: [] }) ??
+    expect.unreachable();
+  const faultsWithout = async (path: string, isFromStart: boolean) => {
+    const first = startHistory(read(plus("file", `${sha256Of("new")}  ${path}`)), "proved", isFromStart);
+    const history = extendHistory(first, read({}), "others");
+    const planned = findPlannedChanges([STEP], { before: undefined, after: undefined }, true);
+    const audited = { host: STEP.host, history, planned, sources: undefined, mayLoseAtBoot: () => false };
+    return (await judgeHost(audited, "rolled-back")).faults;
+  };
+  expect(await faultsWithout("/run/netplan/50.yaml", false)).toEqual([]);
+  expect(await faultsWithout("/run/netplan/50.yaml", true)).toHaveLength(1);
+  expect(await faultsWithout("/etc/netplan/60.yaml", false)).toHaveLength(1);
+});

@@ -40,6 +40,7 @@ export function judgeHistory(
   const ofFacts = byKey.flatMap(([key, changes]): readonly Verdict[] => {
     const fact = factOfKey(key);
     if (fact.kind === "file" && planned.files.has(fact.name)) return [];
+    if (!history.isFromStart && isOverrideGone(fact, changes)) return [];
     return goal === "start" ? judgeRestored(fact, changes, planned) : judgeChanged(fact, changes, planned);
   });
   const verdicts = [...ofFacts, ...judgeFiles(history, planned, goal)];
@@ -59,6 +60,14 @@ export function judgeHistory(
 }
 
 type Changes = readonly [FactChange, ...FactChange[]];
+
+/**
+ * While a step is applied but not confirmed, the host overrides its daemon's files in `/run`. A controller that takes over then has those
+ * in its first reading, and both a confirmation and a rollback remove them.
+ */
+function isOverrideGone({ kind, name }: FactName, changes: Changes): boolean {
+  return kind === "file" && name.startsWith("/run/") && changes.at(-1)?.to === null;
+}
 
 function judgeRestored(fact: FactName, changes: Changes, planned: PlannedChanges): readonly Verdict[] {
   const [first] = changes;
