@@ -88,6 +88,15 @@ describe("After a run, the config files", () => {
     expect(read("b.nix")).toBe(MODULE);
   });
 
+  it("get the edits of a run whose directory was copied from another checkout, which stays as it is", async () => {
+    const [first, second] = [await renumbered(), await renumbered()];
+    const fleetPath = join(first.path, "pointsman.yaml");
+    const start = { schemaVersion: 1, fleetPath, reach: null, destinations: {}, thisMachine: null };
+    writeFiles(second.folder.path, { [CHECKOUT_NOTE]: first.note, "start.json": JSON.stringify(start) });
+    await second.sync("after", "all");
+    expect([first.read("b.nix"), second.read("b.nix")]).toEqual([MODULE, MODULE.replace("0.0.2", "0.0.12")]);
+  });
+
   it("are not overwritten if they were edited since", async () => {
     const { sync, read, path } = await renumbered();
     writeFileSync(join(path, "b.nix"), `# mine\n${MODULE}`);
