@@ -1,7 +1,8 @@
 import { describe, expect, it } from "vitest";
 import type { RunProgram } from "#apply/engine/index.js";
-import { hostId } from "#model/index.js";
+import { hostId, mapHosts } from "#model/index.js";
 import { programWith } from "../../../../../test/builders/run-examples.js";
+import { runIpLines } from "../../../../../test/builders/run-ip-lines.js";
 import { open } from "../../../../../test/rule-files/fleets.js";
 import { sessionsAnswering } from "../../../../../test/run/scripted-sessions.js";
 import type { CheckContext } from "./check.js";
@@ -28,18 +29,25 @@ interface Situation {
   readonly routes?: readonly [string, string];
   /** The address from which the login to `h2` arrives. */
   readonly source?: string;
+  /** Commands that were typed on `h1`. */
+  readonly typed?: readonly string[];
   /** What differs in the run. */
   readonly run?: Partial<RunProgram>;
 }
 
 /** The names by which the refusals to reboot `h1` can be accepted. */
-async function inspect({ risks = "", files = {}, routes = ["", ""], source = "10.9.0.5", run }: Situation) {
+async function inspect(situation: Situation) {
+  const { risks = "", files = {}, routes = ["", ""], source = "10.9.0.5", typed = [], run } = situation;
   const texts = {
     "pointsman.yaml": FLEET,
     "h1/50.yaml": netplan(1, routes[0]),
     "h2/50.yaml": netplan(2, routes[1]),
   };
-  const { snapshot: live, fleet } = open(texts).network;
+  const { snapshot, fleet } = open(texts).network;
+  const live = mapHosts(
+    snapshot,
+    (host) => (host.id === "h1" && runIpLines(host, typed).stages.at(-1)) || host,
+  );
   const printed = Object.entries({ "etc/netplan/50.yaml": netplan(1), ...files })
     .map(([path, text]) => `\n\u0001${path}\n${text}`)
     .join("");
@@ -61,6 +69,7 @@ async function inspect({ risks = "", files = {}, routes = ["", ""], source = "10
 }
 
 describe("The pre-flight check for a reboot", () => {
+  const LEASED = "route add default via 10.0.0.254 proto dhcp";
   const LINK = "etc/systemd/network/10-nic.link";
   const naming = (name: string): string => `[Match]\nMACAddress=52:54:00:00:00:01\n[Link]\nName=${name}\n`;
 
@@ -74,6 +83,17 @@ describe("The pre-flight check for a reboot", () => {
     ],
     ["a host without systemd", { risks: "no-systemd\n" }, ["never"]],
     ["a route that no file has", { routes: ["{ to: 10.8.0.0/24, via: 10.0.0.9 }", ""] }, ["reboot-h1-files"]],
+    [
+      "a rule that no file has",
+      { typed: ["rule add from 10.8.0.0/24 lookup 9 pref 9"] },
+      ["reboot-h1-files"],
+    ],
+    ["the route of a lease", { typed: [LEASED] }, []],
+    [
+      "a typed route beside it",
+      { typed: [LEASED, "route add 10.8.0.0/24 via 10.0.0.9"] },
+      ["reboot-h1-files"],
+    ],
     ["a name that any boot takes away", { files: { [LINK]: naming("lan0") } }, ["reboot-h1-files"]],
     ["a name that a boot gives again", { files: { [LINK]: naming("eth0") } }, []],
     ["the gateway of another host", { routes: ["", "{ to: default, via: 10.0.0.1 }"] }, ["reboot-h1-way-in"]],

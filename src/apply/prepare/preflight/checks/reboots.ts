@@ -9,14 +9,15 @@ import {
   type HostId,
   isDefaultRoute,
   ownerOfRoute,
-  type Route,
+  ownerOfRule,
   roleOfLink,
   type Snapshot,
   treeOf,
 } from "#model/index.js";
-import { formatIp, formatPrefix } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import { few, fewQuoted } from "#model/text/index.js";
 import { findRenamedNics, readFormat } from "#simulate/boot/index.js";
+import { findUnstated, type UnstatedSetting } from "#simulate/live/index.js";
 import { listUntestedAtBoot } from "../../program/trial-boots.js";
 import type { CheckContext, PreflightFinding, PreflightRule } from "./check.js";
 import { changedHosts, failed, fine, warning } from "./finding.js";
@@ -124,7 +125,8 @@ async function compareWithFiles(context: CheckContext, id: HostId): Promise<read
   const tree = treeOf(read.ok && ![...read.value.values()].includes(UNREADABLE) ? read.value : new Map());
   const host = withOwnFiles(tree, id, fleet);
   const [live, planned] = [reloads?.live.hosts.get(id), reloads?.start.hosts.get(id)];
-  const now = live && planned && { ...planned, addresses: live.addresses, routes: live.routes };
+  const now = live &&
+    planned && { ...planned, addresses: live.addresses, routes: live.routes, rules: live.rules };
   const booted = reloads && bootFiles(tree, id, fleet, reloads.live)?.booted;
   const runtime = await readRuntimeState(context, id, booted);
   const lost = new Map(runtime.ok ? runtime.value : []);
@@ -135,12 +137,11 @@ async function compareWithFiles(context: CheckContext, id: HostId): Promise<read
     const why = "Its network files cannot be read, so it is not known whether it can boot from them.";
     risks.push({ name: "files", why, hint: "Log in as root, and pass the fleet file with `--fleet`." });
   } else {
-    const kept = listOwn(booted);
     lost.set("files", [
       ...findRenamedNics(host, { tree, etc: "etc" }, readFormat).flatMap(({ nic, used, source }) =>
         used === "old" ? `the name \`${nic}\` (see \`/${source.file}\`)` : [],
       ),
-      ...listOwn(now).filter((fact) => !kept.includes(fact)),
+      ...findUnstated(now, booted).flatMap((each) => describeOwn(each) ?? []),
       ...(lost.get("files") ?? []),
     ]);
   }
@@ -152,31 +153,27 @@ async function compareWithFiles(context: CheckContext, id: HostId): Promise<read
   return risks;
 }
 
-/** The IPv4 addresses and static routes that no lease or other software accounts for. */
-function listOwn(host: Host): readonly string[] {
-  const { addresses, routes, elected = [] } = host;
-  const leased = new Set<string | null>(
-    routes.flatMap(({ protocol, link }) => (protocol === "dhcp" ? [link] : [])),
-  );
-  const isOwn = (link: string | null): boolean =>
-    link !== null && roleOfLink(link) === null && !leased.has(link);
-  const isStatic = (route: Route): boolean =>
-    route.gateway !== null &&
-    ["boot", "static"].includes(route.protocol) &&
-    ownerOfRoute(route, host) === null;
-  return [
-    ...addresses
-      .filter(
-        ({ ip, link, scope }) => scope === "global" && isOwn(link) && !elected.some((each) => each.ip === ip),
-      )
-      .map(({ ip }) => `the address ${formatIp(ip)}`),
-    ...routes
-      .filter((route) => isOwn(route.link) && isStatic(route))
-      .map(
-        ({ destination, gateway }) =>
-          `the route ${formatPrefix(destination)} via ${gateway && formatIp(gateway)}`,
-      ),
-  ];
+/** null for what a lease or other software accounts for. */
+function describeOwn(unstated: UnstatedSetting): string | null {
+  const { live, text } = unstated;
+  const isOwn = (link: string | null): boolean => link === null || roleOfLink(link) === null;
+  switch (unstated.kind) {
+    case "address": {
+      const { ip, link } = unstated.address;
+      const isLeased = live.routes.some((route) => route.link === link && route.protocol === "dhcp");
+      const isElected = live.elected?.some((each) => each.ip === ip);
+      return isOwn(link) && !isLeased && !isElected ? `the address ${formatIp(ip)}` : null;
+    }
+    case "route": {
+      const { route } = unstated;
+      const isStatic = ["boot", "static"].includes(route.protocol) && ownerOfRoute(route, live) === null;
+      return isOwn(route.link) && isStatic && route.gateway !== null ? `the route \`${text}\`` : null;
+    }
+    case "rule":
+      return ownerOfRule(unstated.rule, live) === null ? `the rule \`${text}\`` : null;
+    case "mtu":
+      return null;
+  }
 }
 
 /** For each host, the address from which Pointsman's login arrives. */
