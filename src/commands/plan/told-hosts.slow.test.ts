@@ -78,6 +78,15 @@ function withLeases(isServerKnown: boolean): Variant {
   return { start, options: "" };
 }
 
+/** `app` has an IPv6 subnet of its own, and a route to the one that `gw` advertises. */
+const APART = {
+  ...added(GW, "  up ip -6 route add 2a02:7700:0:9::/64 dev eth0"),
+  ...added(APP, "IPv6AcceptRA=no\nAddress=2a02:7700:0:9::7/64\n[Route]\nDestination=2a02:7700:0:0::/62"),
+};
+const advertising = (subnet: number): Edit => ({
+  [GW]: `${APART[GW]}${PREFIX.replace("0:1::", `0:${subnet}::`)}`,
+});
+
 const CERTAIN: readonly (readonly [
   what: string,
   name: string,
@@ -169,6 +178,13 @@ const CERTAIN: readonly (readonly [
     "advertisements:web:eth0",
     firewall("gw", "output", "icmpv6 type nd-router-advert drop"),
     firewall("gw", "input", "icmpv6 type nd-router-advert drop"),
+  ],
+  [
+    "a new prefix to which a host of the fleet has no route",
+    "advertised-prefix:2a02:7700:0:8::/64",
+    advertising(8),
+    advertising(2),
+    { start: APART },
   ],
   [
     "a router that stops advertising",

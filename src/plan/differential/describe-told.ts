@@ -4,7 +4,7 @@ import { fewQuoted, list } from "#model/text/index.js";
 import type { Caveat, Told } from "#plan/file/index.js";
 import type { NetworkEnds } from "#plan/planner/index.js";
 import type { OfferUse, Use } from "#plan/uses/index.js";
-import { comparePrefixes } from "./judge-advertisements.js";
+import { comparePrefixes } from "./advertised-prefixes.js";
 
 const SUBJECTS = {
   router: "the router",

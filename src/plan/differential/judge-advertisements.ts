@@ -1,22 +1,10 @@
-import { cached, type Host, type HostId, type LinkName, linkOf, type Snapshot } from "#model/index.js";
-import {
-  contains,
-  covers,
-  formatIp,
-  formatPrefix,
-  IPV6,
-  type Ip,
-  ipv6,
-  isLinkLocalIp,
-  isPublicIp,
-  type Prefix,
-  prefix,
-  samePrefix,
-} from "#model/ip/index.js";
+import { cached, linkOf, type Snapshot } from "#model/index.js";
+import { formatIp, formatPrefix, IPV6, type Ip, ipv6, isLinkLocalIp } from "#model/ip/index.js";
 import { fewQuoted } from "#model/text/index.js";
 import { buildWorldIn, keepFilters, type NetworkEnds } from "#plan/planner/index.js";
-import { type AdvertisementUse, listAddressesOn, listLinks, listPrefixesOn } from "#plan/uses/index.js";
+import { type AdvertisementUse, listAddressesOn, listLinks } from "#plan/uses/index.js";
 import { probeAdvertisement, probeDhcp, type World } from "#simulate/dataplane/index.js";
+import { comparePrefixes, doubtPrefixes, judgeNewSources } from "./advertised-prefixes.js";
 import { findOtherIdentity } from "./ended-addresses.js";
 import type { Harmed, Judge, JudgedChange } from "./judge.js";
 
@@ -24,8 +12,6 @@ type Router = AdvertisementUse["routers"][number];
 
 /** Stands for a router whose link-local address is not known. */
 const ANY_ROUTER = ipv6((0xfe80n << 112n) | 1n);
-/** Providers delegate at least this much to most sites; RFC 6177. */
-const DELEGATED = 56;
 
 /** Whether a host stops getting its advertisements, or makes other addresses from them. What it has learnt outlasts every gate. */
 export function judgeAdvertisements(change: JudgedChange): Judge<"advertisement"> {
@@ -38,6 +24,7 @@ export function judgeAdvertisements(change: JudgedChange): Judge<"advertisement"
         IPV6,
       ),
     );
+  const judgeSource = judgeNewSources(change, worldOf);
   return (use) => {
     const { host, link, routers, isSeen } = use;
     const drop = findDrop(worldOf("after"), use, after.snapshot);
@@ -46,7 +33,12 @@ export function judgeAdvertisements(change: JudgedChange): Judge<"advertisement"
       (findDrop(worldOf("before"), use, before.snapshot) === null ? drop : null) ??
       (ends.includes(null) || hasNewSender(change) ? undefined : ends[0]);
     if (cause == null)
-      return judgeLease(change, use, worldOf) ?? doubtPrefixes(change, use) ?? doubtIdentity(change, use);
+      return (
+        judgeLease(change, use, worldOf) ??
+        judgeSource(use) ??
+        doubtPrefixes(change, use) ??
+        doubtIdentity(change, use)
+      );
     return {
       name: `advertisements:${host}:${link}`,
       effect: isSeen ? "cuts-off" : "may-cut-off",
@@ -132,54 +124,6 @@ function findEnd(ends: NetworkEnds, router: Router): string | null {
 function hasNewSender({ before, after }: NetworkEnds): boolean {
   return [...after.configurations.keys()].some((id) =>
     listLinks(after, id, "advertises").some((link) => !listLinks(before, id, "advertises").includes(link)),
-  );
-}
-
-/** The prefixes that a router has on its link. dnsmasq's `constructor`, odhcpd and radvd's `::/64` advertise them all. */
-export function comparePrefixes(
-  ends: NetworkEnds,
-  { host, link }: { readonly host: HostId; readonly link: LinkName },
-): Readonly<Record<"before" | "after" | "added", readonly Prefix[]>> {
-  const [before = [], after = []] = [ends.before, ends.after].map(({ snapshot }) =>
-    listPrefixesOn(snapshot.hosts.get(host), link),
-  );
-  return { before, after, added: after.filter((each) => !before.some((old) => samePrefix(old, each))) };
-}
-
-/** A host prefers a global address for the internet, and of several its newest. One of a unique local prefix does no harm. */
-function doubtPrefixes(ends: NetworkEnds, use: AdvertisementUse): Harmed | null {
-  const [found] = use.routers.flatMap((router) =>
-    comparePrefixes(ends, router)
-      .added.filter((added) => isPublicIp(added.address) && !isRouted(ends, router.host, added))
-      .map((added) => ({ router, text: formatPrefix(added) })),
-  );
-  if (found === undefined) return null;
-  const { router, text } = found;
-  return {
-    name: `advertised-prefix:${text}`,
-    effect: "may-cut-off",
-    what: `the IPv6 internet of the hosts to which \`${router.host}\` advertises \`${text}\``,
-    why: `\`${router.host}\` sends router advertisements on \`${router.link}\`, so hosts such as \`${use.host}\` will take an address from \`${text}\` and send from it. Nothing shows that the provider routes that prefix. If it does, list it under the \`routes\` of the provider's device.`,
-    at: { place: router.link, hosts: [router.host] },
-  };
-}
-
-/** Whether another machine routes a prefix, or it lies beside one that the router has on an inner link now. */
-function isRouted({ before, after }: NetworkEnds, router: HostId, added: Prefix): boolean {
-  const leadsThere = ({ id, ipv6: own }: Host): boolean =>
-    (own?.routes ?? []).some(
-      ({ destination, gateway, type }) =>
-        destination.length >= IPV6.bits / 4 &&
-        covers(destination, added) &&
-        (id === router ? type !== "unicast" && destination.length < added.length : gateway !== null),
-    );
-  const { routes = [], addresses = [] } = before.snapshot.hosts.get(router)?.ipv6 ?? {};
-  const uplinks = routes.flatMap(({ destination, link }) => (destination.length === 0 ? link : []));
-  return (
-    [...after.snapshot.hosts.values()].some(leadsThere) ||
-    addresses.some(
-      ({ ip, link }) => !uplinks.includes(link) && contains(prefix(ip, DELEGATED), added.address),
-    )
   );
 }
 

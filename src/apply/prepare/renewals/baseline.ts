@@ -1,7 +1,16 @@
 import type { RunProgram } from "#apply/engine/index.js";
 import { inParallel } from "#hosts/probe/index.js";
-import { err, type HostId, ok, type Result, type Snapshot } from "#model/index.js";
-import { contains, formatIp, isLinkLocalIp, parseIp, prefix } from "#model/ip/index.js";
+import {
+  type Address,
+  distinctBy,
+  err,
+  type HostId,
+  networkOf,
+  ok,
+  type Result,
+  type Snapshot,
+} from "#model/index.js";
+import { contains, formatIp, formatPrefix, isLinkLocalIp, parseIp, prefix } from "#model/ip/index.js";
 import { isClusterLink } from "#model/nodes/index.js";
 import type { ReadPlan } from "#plan/file/index.js";
 import { carriesOthers } from "../gate-probes/use-cells.js";
@@ -30,6 +39,8 @@ export interface ToldHost {
   readonly answers: readonly RenewalAnswer[];
   /** The IPv6 addresses outside the fleet that answered its pings, by which a new prefix is tested. */
   readonly reached: readonly string[];
+  /** Those of the fleet that did, one from each of its other subnets. */
+  readonly reachedInFleet?: readonly string[];
 }
 
 /** What the gates compare with. */
@@ -91,7 +102,8 @@ export async function takeBaseline(run: RenewalRun): Promise<Result<RenewalBasel
     const mayGetPrefix =
       isAdvertised && listSteps(exposed, host, "advertisements").some((step) => step.host !== host);
     const reached = mayGetPrefix ? await pingOutside(run, host, needs) : [];
-    return answers.length === 0 ? [] : [{ host, needs, answers, reached }];
+    const reachedInFleet = mayGetPrefix ? await pingAll(run, host, listOtherSubnets(run, host)) : [];
+    return answers.length === 0 ? [] : [{ host, needs, answers, reached, reachedInFleet }];
   });
   return obstacles.length > 0 ? err(obstacles) : ok({ providers, told: told.flat() });
 }
@@ -201,6 +213,29 @@ async function pingOutside(
   const targets = [...new Set([...peers, ...needs.dnsServers, ...gateways])].filter(
     (address) => /^[23f][\da-d][\da-f]{2}:[\da-f:]+$/.test(address) && !inside.has(address),
   );
+  return pingAll({ hosts }, from, targets);
+}
+
+/** An address that the run keeps, in each IPv6 subnet of the fleet in which a host has none. */
+function listOtherSubnets({ read, program }: RenewalRun, from: HostId): readonly string[] {
+  const listOn = ({ hosts }: Snapshot, id: HostId) =>
+    (hosts.get(id)?.ipv6?.addresses ?? []).filter(({ scope }) => scope === "global");
+  const subnetOf = (address: Address): string => formatPrefix(networkOf(address));
+  const own = new Set(listOn(read.before, from).map(subnetOf));
+  // The host's router needs no route back to it, so hosts in that subnet are left out whole.
+  const others = program.hosts
+    .filter((id) => !listOn(read.before, id).some((each) => own.has(subnetOf(each))))
+    .flatMap((id) =>
+      listOn(read.before, id).filter(({ ip }) => listOn(read.after, id).some((kept) => kept.ip === ip)),
+    );
+  return distinctBy(others, subnetOf).map(({ ip }) => formatIp(ip));
+}
+
+async function pingAll(
+  { hosts }: Pick<RenewalRun, "hosts">,
+  from: HostId,
+  targets: readonly string[],
+): Promise<readonly string[]> {
   const cells = targets.slice(0, MAX_TARGETS).map((to) => ({ from, to, expected: "any" as const }));
   const readings = cells.length === 0 ? [] : await hosts.measure(cells);
   return readings.flatMap(({ cell, observed }) => (observed === "delivered" ? cell.to : []));

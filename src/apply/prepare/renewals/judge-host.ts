@@ -94,7 +94,7 @@ async function judgeAnswer(
   before: RenewalAnswer,
   now: RenewalAnswer,
 ): Promise<readonly string[]> {
-  const { host, needs, reached } = told;
+  const { host, needs, reached, reachedInFleet = [] } = told;
   const { question } = now;
   const planned = listPlanned(run, host);
   if (question.kind === "name") {
@@ -136,6 +136,7 @@ async function judgeAnswer(
     isGivenUp,
     findHolder,
     reached,
+    reachedInFleet,
   });
 }
 

@@ -31,6 +31,8 @@ export interface ToldLink {
   readonly findHolder: (address: string) => HostId | undefined;
   /** The IPv6 addresses outside the fleet that answered before the run. */
   readonly reached: readonly string[];
+  /** Those of the fleet that did. */
+  readonly reachedInFleet: readonly string[];
 }
 
 const QUESTION_MS = 20_000;
@@ -192,6 +194,28 @@ for _ in 1 2 3; do
 done
 exit 1`;
 
+/** Once the first argument is no longer tentative, prints one of the others that does not answer a ping. The kernel chooses the source. */
+const PING_EACH = `${TOOL_PATH}
+from=$1
+shift
+for _ in 1 2 3 4; do ip -6 addr show | grep -F " $from/" | grep -q tentative && sleep 1; done
+for to do
+  for _ in 1 2 3; do ping -c 1 -W 1 "$to" >/dev/null 2>&1 && continue 2; done
+  echo "$to"
+  break
+done`;
+
+/** An address of the fleet that no longer answers a host, now that it has a new address to send from. */
+async function findSilent(
+  { hosts, host, reachedInFleet }: ToldLink,
+  from: string,
+): Promise<readonly string[]> {
+  if (reachedInFleet.length === 0) return [];
+  const question = { script: PING_EACH, words: [from, ...reachedInFleet], timeoutMs: 30_000 };
+  const answer = await askHost(hosts.sessionOf, host, question);
+  return answer.ok ? (answer.value.stdout.match(/\S+/g) ?? []) : reachedInFleet.slice(0, 1);
+}
+
 /** A host sends from its newest address, unless only one of that and the destination is a unique local one (RFC 6724, rule 6). */
 async function testPrefixes(told: ToldLink, source: string): Promise<readonly string[]> {
   const { hosts, host, before, now, planned, reached } = told;
@@ -205,6 +229,7 @@ async function testPrefixes(told: ToldLink, source: string): Promise<readonly st
   for (const each of added) {
     const from = findAddressIn(needs.value, each);
     if (from === undefined) continue;
+    faults.push(...(await findSilent(told, from)).map((to) => say.prefixDead(source, each, to)));
     const targets = reached.filter((to) => isLocal(to) === isLocal(from));
     const [first] = targets;
     if (first !== undefined) {
