@@ -199,7 +199,7 @@ describe("ufw, turned on by a guarded step", () => {
     const activate = isInScript ? `eval '${commands}'` : commands;
     const changes = [{ hosts: [host], activate, undo: "ufw --force reset" }];
     writeFileSync(join(home.desk, "ufw.yaml"), JSON.stringify({ version: 1, changes }));
-    const planned = await run("plan", "--change", "../ufw.yaml", "-o", "plan.json");
+    const planned = await run("plan", "--change", "../ufw.yaml", "--no-refresh", "-o", "plan.json");
     expect(planned.code, planned.stdout + planned.stderr).toBe(0);
     const { code, stdout, stderr } = await run(
       "apply",
