@@ -22,7 +22,7 @@ const heldSchema = z.object({
   run: z.string().exactOptional(),
   /** An earlier snapshot has read it, and this one has not. */
   isOld: z.literal(true).exactOptional(),
-  /** The checkout has the same text with another secret in it. */
+  /** The checkout has another secret in this file, or a masked value whose line the host lacks. */
   hasOtherSecret: z.literal(true).exactOptional(),
   /** The checkout has no copy, and the host's network does not come from it. No plan removes it. */
   isUnlisted: z.literal(true).exactOptional(),

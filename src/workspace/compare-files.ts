@@ -13,8 +13,8 @@ import {
   tryParseJson,
   tryRead,
 } from "#model/index.js";
-import { listPlacedFiles } from "#plan/guarded/index.js";
-import { digestOfText, maskedDigest, readAppliedFiles } from "./applied-files.js";
+import { listPlacedFiles, type PlacedFile } from "#plan/guarded/index.js";
+import { digestOfText, type HeldFile, maskedDigest, maskedText, readAppliedFiles } from "./applied-files.js";
 import { askGit } from "./git-command.js";
 import { listHeldFiles } from "./held-files.js";
 import { openTree } from "./tree-reference.js";
@@ -81,8 +81,11 @@ function listDifferences({ fleetFile, fleet, tree, snapshot }: WantedFiles): rea
   const held = listHeldFiles(snapshot, fleet);
   const applied = readAppliedFiles(snapshot);
   const shared = readSharedDigests(dirname(fleetFile));
-  const knownOf = (path: string, ...more: readonly (string | null | undefined)[]) =>
-    [shared[path], ...more].filter((digest) => digest !== undefined);
+  // Once a host has had the checkout's version, no earlier one is an excuse.
+  const knownOf = (path: string, agreed?: string | null) =>
+    agreed === maskedDigest(tree, path)
+      ? [agreed]
+      : [shared[path], agreed].filter((digest) => digest !== undefined);
   const read = held
     .filter(({ isUnlisted }) => !isUnlisted)
     .map(({ host, path, at = path, text, agreed, hasOtherSecret }) => ({
@@ -108,6 +111,22 @@ function changeOf(digest: string | null, wanted: string | null): OtherFile["chan
   return wanted === null ? "extra" : "other";
 }
 
+/** The versions that the committed findings give for files that were never read here, if the checkout has moved on from them. */
+export function listFoundFiles(
+  fleetFile: string,
+  tree: ConfigurationTree,
+  files: readonly PlacedFile[],
+): readonly HeldFile[] {
+  const shared = readSharedDigests(dirname(fleetFile));
+  const edited = files.filter(({ path }) => path in shared && shared[path] !== maskedDigest(tree, path));
+  if (edited.length === 0) return [];
+  const versionsOf = listVersions(fleetFile, ["HEAD"], edited);
+  return edited.flatMap((file) => {
+    const found = Iterator.from(versionsOf(file.path)).find(({ digest }) => digest === shared[file.path]);
+    return found === undefined ? [] : { ...file, text: found.text, isOld: true };
+  });
+}
+
 const sharedSchema = z.object({ digests: z.record(z.string(), z.string()) });
 
 function readSharedDigests(folder: string): Readonly<Record<string, string>> {
@@ -120,6 +139,7 @@ const MAX_COMMITS = 100;
 
 interface FileVersion {
   readonly commit: string;
+  readonly text: string | null;
   readonly digest: string | null;
 }
 
@@ -138,8 +158,8 @@ function listVersions(
   return function* (path) {
     for (const commit of commits ?? []) {
       const tree = trees.getOrInsertComputed(commit, () => openTree(fleetFile, `git:${commit}`));
-      const digest = tree.ok ? attempt(() => ok(maskedDigest(tree.value, path))) : tree;
-      if (digest.ok) yield { commit: commit.slice(0, 12), digest: digest.value };
+      const text = tree.ok ? attempt(() => ok(maskedText(tree.value, path))) : tree;
+      if (text.ok) yield { commit: commit.slice(0, 12), text: text.value, digest: digestOfText(text.value) };
     }
   };
 }

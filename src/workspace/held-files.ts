@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { originalTree } from "#formats/secrets/index.js";
+import { originalTree, withSecretsOf } from "#formats/secrets/index.js";
 import {
   attempt,
   type ConfigurationTree,
@@ -23,12 +23,16 @@ import { openTree } from "./tree-reference.js";
  */
 export function listHeldFiles(snapshot: string, fleet: Fleet): readonly HeldFile[] {
   const hosts = new Set<string>(fleet.hosts.map(({ id }) => id));
-  const isDown = (host: string): boolean => existsSync(join(snapshot, "hosts", host, "not-reached.txt"));
   return (readAppliedFiles(snapshot)?.files ?? []).filter(({ host, run, isOld }) => {
     if (!hosts.has(host)) return false;
     if (!isOld) return true;
-    return isDown(host) ? run === undefined : run !== undefined;
+    return isDownIn(snapshot, host) ? run === undefined : run !== undefined;
   });
+}
+
+/** Whether a host did not answer when a snapshot was taken. */
+export function isDownIn(snapshot: string, host: string): boolean {
+  return existsSync(join(snapshot, "hosts", host, "not-reached.txt"));
 }
 
 /** A config directory that stands for what the hosts have, and the snapshot that knows better. */
@@ -79,8 +83,10 @@ function findOtherTexts(
       copies.find((each) => each.text !== wanted || each.hasOtherSecret) ?? copies[0];
     const lacksSecret = hasOtherSecret === true && start.read(path) === checkout.read(path);
     if (maskedText(start, path) === text && !lacksSecret) continue;
-    // A checkout may have the real secrets, and the same file without them would look edited.
-    texts.set(path, text === wanted && !hasOtherSecret ? checkout.read(path) : text);
+    // A checkout may have the real secrets, and a start without them would make them look edited.
+    const own = checkout.read(path);
+    const isShared = text !== null && own !== null && own !== wanted && !hasOtherSecret;
+    texts.set(path, isShared ? (withSecretsOf(path, own, text) ?? text) : text);
   }
   return texts;
 }

@@ -3,8 +3,9 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { renderSnapshot } from "#formats/iproute2/index.js";
+import { SECRET_MARK } from "#formats/secrets/index.js";
 import { need, sha256Of } from "#model/index.js";
-import { loadFleet, openNetwork, renderAppliedFiles } from "#workspace/index.js";
+import { loadFleet, openNetwork, renderAppliedFiles, SHARED_FINDINGS } from "#workspace/index.js";
 import { adoptDrift } from "../../src/commands/checkout/adopt-drift.js";
 import { saveFiles } from "../builders/saved-fleet.js";
 import { runHere } from "./in-process.js";
@@ -37,10 +38,12 @@ interface Site {
   readonly loaded?: string;
   /** What both last had. */
   readonly agreed?: string;
+  /** What the committed findings say that the host has. */
+  readonly found?: string;
   readonly script?: string;
 }
 
-function arrange({ commits, own, held, loaded = held, agreed, script = ":" }: Site) {
+function arrange({ commits, own, held, loaded = held, agreed, found, script = ":" }: Site) {
   const folder = saveFiles({ "pointsman.yaml": FLEET, ".gitignore": "/snapshots/\n", [PATH]: loaded });
   const fleetFile = join(folder, "pointsman.yaml");
   const { snapshot } = need(openNetwork({ kind: "fleet", file: fleetFile }));
@@ -48,6 +51,8 @@ function arrange({ commits, own, held, loaded = held, agreed, script = ":" }: Si
   const files = [{ ...file, ...(agreed !== undefined && { agreed: sha256Of(agreed) }) }];
   const state = [...renderSnapshot(snapshot), ...renderAppliedFiles({ digests: {}, unsynced: [], files })];
   writeFiles(join(folder, SNAPSHOT), Object.fromEntries(state));
+  if (found !== undefined)
+    writeFiles(folder, { [SHARED_FINDINGS]: JSON.stringify({ digests: { [PATH]: sha256Of(found) } }) });
   for (const text of commits) {
     writeFiles(folder, { [PATH]: text });
     execSync("git init -q && git add . && git -c user.name=a -c user.email=a@lan commit -qm a", {
@@ -73,6 +78,10 @@ const BEHIND: readonly (readonly [string, Site])[] = [
     "a second edit of what is applied and not committed",
     { commits: [lan()], own: lan(1), held: lan(2), agreed: lan(2) },
   ],
+  [
+    "an edit of what `init` has copied since",
+    { commits: [lan()], own: lan(1), held: lan(2), agreed: lan(), found: lan(2) },
+  ],
   ["an edit outside git", { commits: [], own: lan(1), held: lan(), agreed: lan() }],
 ];
 
@@ -86,6 +95,10 @@ const DRIFTED: readonly (readonly [string, Site])[] = [
   [
     "an old version that another tool has put back",
     { commits: [lan(), lan(1)], held: lan(), agreed: lan(1) },
+  ],
+  [
+    "the version that old findings still name",
+    { commits: [lan(), lan(1)], held: lan(), agreed: lan(1), found: lan() },
   ],
   [
     "a commit that an old branch lacks",
@@ -143,6 +156,14 @@ describe("A host that has", () => {
     expect(stdout).toContain("+ route  10.1.0.0/16 via 10.0.0.1");
     expect((await run("prove", "plan.json", "--fleet", "pointsman.yaml")).code).toBe(0);
   });
+});
+
+it("A committed edit of a file with a real secret does not change that secret", async () => {
+  const secured = (text: string, password: string): string =>
+    text.replace("      routes:", `      auth: { method: ttls, identity: a, password: ${password} }\n$&`);
+  const [old, masked] = [secured(lan(), "planted"), secured(lan(), SECRET_MARK)];
+  const { json } = arrange({ commits: [old, secured(lan(1), "planted")], held: masked, agreed: masked });
+  expect(await json("plan")).toMatchObject({ result: "proved" });
 });
 
 it("An edit that only a guarded step writes is planned, although the host lacks a route of another file", async () => {

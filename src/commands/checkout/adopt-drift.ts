@@ -16,6 +16,7 @@ import {
   openTree,
 } from "#workspace/index.js";
 import { closeCopies } from "../init/close-copies.js";
+import { listWritten } from "./left-behind.js";
 import { type DifferingFile, writeFiles } from "./sync-files.js";
 
 /** A checkout, by its fleet file. */
@@ -52,8 +53,7 @@ export function findRewritten(
   const steps = lastingStepsOf(plan);
   const { held: start } = locateEnds(plan, run.fleetFile);
   if (steps.length === 0 || start === undefined || snapshot === null) return [];
-  const sources = steps.flatMap(({ files }) => files.flatMap(({ source }) => source ?? []));
-  const planned = new Set([...plan.files, ...sources].map(({ path }) => path));
+  const planned = listWritten(run.read);
   const wasInLine = ({ host, path, text, agreed }: HeldFile): boolean =>
     agreed === digestOfText(text) && !planned.has(path) && steps.some((step) => step.host === host);
   const paths = new Set(
@@ -83,9 +83,8 @@ function listDrift({ fleet, fleetFile }: Checkout, snapshot: string): readonly D
       return [{ kind: "edited", path }];
     if (copies.some(({ hasOtherSecret }) => hasOtherSecret)) return [{ kind: "hidden", path }];
     const own = tree.read(path);
-    if (text === null || own === null || own === maskedText(tree, path))
-      return [{ kind: "behind", path, text }];
-    const whole = withSecretsOf(path, own, text);
+    if (own === null || own === maskedText(tree, path)) return [{ kind: "behind", path, text }];
+    const whole = text === null ? null : withSecretsOf(path, own, text);
     return [whole === null ? { kind: "hidden", path } : { kind: "behind", path, text: whole }];
   });
 }

@@ -75,6 +75,17 @@ describe("A host that was left out of edited files", () => {
   });
 });
 
+it("A rollback takes back the version that a host and the checkout had in common", async () => {
+  const { run } = await afterRun([]);
+  const [written, other] = ["a1/10-lan.network", "a1/20-other.network"].map((path) => ({
+    host: "a1",
+    path,
+    text: "",
+  }));
+  const earlier = [written, other].flatMap((file) => (file ? { ...file, agreed: "new" } : []));
+  expect(listBehind({ ...run, end: "before" }, earlier)).toEqual([written, { ...other, agreed: "new" }]);
+});
+
 describe("A host that was left out of a file that only a guarded step writes", () => {
   const pathOf = (host: string) => `${host}/keepalived/keepalived.conf`;
   const conf = (id: number) =>

@@ -1,6 +1,12 @@
 import { fewQuoted, shellQuote } from "#model/text/index.js";
 import { lastingStepsOf, type ReadPlan } from "#plan/file/index.js";
-import { digestOfText, type HeldFile, readStartText } from "#workspace/index.js";
+import {
+  digestOfText,
+  type HeldFile,
+  locateEnds,
+  readAppliedFiles,
+  readStartText,
+} from "#workspace/index.js";
 import type { RunEnd } from "./sync-files.js";
 
 /** A run that has left its hosts at one end of its plan. */
@@ -24,7 +30,7 @@ export function listBehind(run: EndedRun, earlier: readonly HeldFile[] = []): re
     const isSettled = missed === folder.runId || (written.has(file.path) && !isDown(file.host));
     return missed === undefined || isSettled ? file : { ...file, run: missed };
   });
-  if (end === "before") return kept;
+  if (end === "before") return withAgreedAtStart(run, kept);
   const missed = down.flatMap(({ host, files, guardedFiles = [] }) => {
     const paths = files.flatMap(({ path, dialect }) => (dialect === "nixos" ? [] : path));
     return [...paths, ...guardedFiles].flatMap((path): readonly HeldFile[] => {
@@ -41,7 +47,21 @@ export function listBehind(run: EndedRun, earlier: readonly HeldFile[] = []): re
   return [...kept.filter((file) => !isMissed(file)), ...missed];
 }
 
-function listWritten({ plan }: ReadPlan): ReadonlySet<string> {
+/** A rollback also takes back that host and checkout had the run's text in common. */
+function withAgreedAtStart({ read, fleetFile }: EndedRun, files: readonly HeldFile[]): readonly HeldFile[] {
+  const written = listWritten(read);
+  const { held } = locateEnds(read.plan, fleetFile);
+  const atStart = (held !== undefined && readAppliedFiles(held)?.files) || [];
+  return files.map((file) => {
+    if (!written.has(file.path)) return file;
+    const { agreed: _, ...rest } = file;
+    const agreed = atStart.find(({ host, path }) => host === file.host && path === file.path)?.agreed;
+    return agreed === undefined ? rest : { ...rest, agreed };
+  });
+}
+
+/** The checkout's paths of the files that a run writes. */
+export function listWritten({ plan }: Pick<ReadPlan, "plan">): ReadonlySet<string> {
   const sources = lastingStepsOf(plan).flatMap(({ files }) => files.flatMap(({ source }) => source ?? []));
   return new Set([...plan.files, ...sources].map(({ path }) => path));
 }

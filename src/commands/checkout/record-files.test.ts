@@ -1,4 +1,4 @@
-import { spawnSync } from "node:child_process";
+import { execSync, spawnSync } from "node:child_process";
 import { mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
@@ -6,7 +6,7 @@ import { SECRET_MARK } from "#formats/secrets/index.js";
 import { parseSurvey } from "#hosts/discover/index.js";
 import type { SessionOf } from "#hosts/probe/index.js";
 import { hostId, need, ok, sha256Of } from "#model/index.js";
-import { type HeldFile, loadFleet } from "#workspace/index.js";
+import { type HeldFile, loadFleet, SHARED_FINDINGS } from "#workspace/index.js";
 import { saveFiles } from "../../../test/builders/saved-fleet.js";
 import { writeFiles } from "../../../test/cli/snapshot-files.js";
 import { parseFiles } from "./read-files.js";
@@ -88,6 +88,47 @@ describe("A host's file is recorded", () => {
     expect(JSON.stringify(files)).not.toContain(sha256Of(wifi("planted-secret")));
   });
 
+  it.each([
+    ["planted-secret", false],
+    ["another-secret", true],
+  ])("with other lines, and whether its secret differs from %s", async (own, isOther) => {
+    const { files } = await record(
+      { [AT]: `${wifi(own)}      mtu: 1400\n` },
+      { [AT]: wifi("planted-secret") },
+    );
+    expect(files).toEqual([{ ...PLACE, text: wifi(SECRET_MARK), ...(isOther && { hasOtherSecret: true }) }]);
+  });
+
+  const DNSMASQ = "/etc/dnsmasq.conf";
+  const served = (option: string, size: number): string => `dhcp-option=${option}\ncache-size=${size}\n`;
+
+  it.each([
+    ["another line", served("43,planted", 9), { text: served(`43,${SECRET_MARK}`, 9) }],
+    ["that line", served("44,planted", 1), { text: served(`43,${SECRET_MARK}`, 1), hasOtherSecret: true }],
+  ])("without a value that the checkout has masked by hand, if %s differs", async (_, held, wanted) => {
+    const own = { [AT]: lan(1500), [DNSMASQ]: served(`43,${SECRET_MARK}`, 1) };
+    const { files } = await record(own, { ...own, [DNSMASQ]: held });
+    expect(files).toEqual([AGREED, { ...PLACE, path: `hosts/n1${DNSMASQ}`, at: DNSMASQ, ...wanted }]);
+  });
+
+  it("from the committed findings, if the host is down and was never read here", async () => {
+    const digests = { [PATH]: sha256Of(lan(1500)) };
+    const folder = saveFiles({ "pointsman.yaml": FLEET, [SHARED_FINDINGS]: JSON.stringify({ digests }) });
+    const fleetFile = join(folder, "pointsman.yaml");
+    const commitAndRecord = async (text: string) => {
+      writeFiles(folder, { [PATH]: text });
+      execSync("git init -q && git add . && git -c user.name=a -c user.email=a@lan commit -qm a", {
+        cwd: folder,
+      });
+      const { fleet } = need(loadFleet(fleetFile));
+      const sessionOf = () => Promise.reject(new Error("The host is down."));
+      return (await recordFiles({ fleet, fleetFile, sessionOf, hosts: [], surveys: new Map(), earlier: [] }))
+        .files;
+    };
+    expect(await commitAndRecord(lan(1500))).toEqual([]);
+    expect(await commitAndRecord(lan(9000))).toEqual([{ ...PLACE, text: lan(1500), isOld: true }]);
+  });
+
   it("as missing, beside a new network file and one that no plan may remove", async () => {
     const held = { "/etc/netplan/new.yaml": lan(1500), "/etc/hosts": "" };
     const { files } = await record({ [AT]: lan(1500) }, held);
@@ -102,6 +143,11 @@ describe("A host's file is recorded", () => {
 describe("A file is named as not read", () => {
   it("if the host has none of its network files where the checkout has them", async () => {
     expect(await record({ [AT]: lan(1500) }, {})).toEqual({ files: [], unread: [PATH] });
+  });
+
+  it("if it is a secret as a whole", async () => {
+    const own = { [AT]: lan(1500), "/etc/wireguard/wg0.key": "cGxhbnRlZC1zZWNyZXQtcGxhbnRlZA==\n" };
+    expect(await record(own, own)).toEqual({ files: [AGREED], unread: ["hosts/n1/etc/wireguard/wg0.key"] });
   });
 
   it("and keeps its old entry, if it is no text", async () => {

@@ -1,5 +1,5 @@
 import { keepComments } from "#formats/editing/index.js";
-import { maskSecrets, matchCopy } from "#formats/secrets/index.js";
+import { carryMarks, maskAsConfig, maskSecrets, matchCopy, withSecretsOf } from "#formats/secrets/index.js";
 import { copyOf, type HostSurvey } from "#hosts/discover/index.js";
 import { inParallel, type SessionOf } from "#hosts/probe/index.js";
 import {
@@ -15,7 +15,7 @@ import {
 } from "#model/index.js";
 import { listHostFiles } from "#plan/file/index.js";
 import { findPathInTree, listPlacedFiles, type PlacedFile } from "#plan/guarded/index.js";
-import { digestOfText, type HeldFile, maskedText, openTree } from "#workspace/index.js";
+import { digestOfText, type HeldFile, listFoundFiles, maskedText, openTree } from "#workspace/index.js";
 import { readFiles } from "./read-files.js";
 import { keepCopied } from "./surveyed-copies.js";
 
@@ -65,11 +65,16 @@ export async function recordFiles(request: FilesRequest): Promise<RecordedFiles>
   const ofOthers = earlier.filter(
     ({ host }) => !asked.some(({ id }) => id === host) && fleet.hosts.some(({ id }) => id === host),
   );
+  const neverRead = placed.value.filter(({ host }) => !hosts.includes(host) && !earlierOf.has(host));
+  const found = listFoundFiles(fleetFile, tree.value, neverRead);
   const isRead = new Set(read.flat().flatMap(({ host, path, isOld }) => (isOld ? [] : `${host} ${path}`)));
   const unread = asked
     .flatMap(({ id }) => placesOf.get(id) ?? [])
     .filter(({ host, path }) => !isRead.has(`${host} ${path}`));
-  return { files: [...read.flat(), ...ofOthers], unread: [...new Set(unread.map(({ path }) => path))] };
+  return {
+    files: [...read.flat(), ...ofOthers, ...found],
+    unread: [...new Set(unread.map(({ path }) => path))],
+  };
 }
 
 function hostOf({ host }: { readonly host: string }): string {
@@ -97,7 +102,10 @@ async function recordHost(
   const read = [...places].flatMap(([path, at]) => {
     const own = texts.get(at);
     const last = earlier.find((file) => file.path === path);
-    return own === undefined ? [] : [describeFile({ host: host.id, path, at }, own, { tree, last })];
+    const isSecret = [own, tree.read(path)].some((text) => text && maskAsConfig(at, text) === null);
+    return own === undefined || isSecret
+      ? []
+      : [describeFile({ host: host.id, path, at }, own, { tree, last })];
   });
   const network = listNetworkFiles(
     host,
@@ -144,10 +152,20 @@ function describeFile(
       ? own === copy
       : matchCopy(path, own, copy) !== null ||
         [own, masked].some((text) => keepComments(path, { copy, own: text, planned: copy }) !== null);
-  const wanted = maskedText(tree, path);
-  if (isSame(tree.read(path))) return { ...place, text: wanted, agreed: digestOfText(wanted) };
+  const [copy, wanted] = [tree.read(path), maskedText(tree, path)];
+  if (isSame(copy)) return { ...place, text: wanted, agreed: digestOfText(wanted) };
   const agreed = last?.agreed === undefined ? {} : { agreed: last.agreed };
-  if (isSame(wanted)) return { ...place, text: wanted, ...agreed, hasOtherSecret: true };
-  if (last === undefined || !isSame(last.text)) return { ...place, text: masked, ...agreed };
-  return { ...place, text: last.text, ...agreed, ...(last.run !== undefined && { run: last.run }) };
+  const isAsLast = last !== undefined && isSame(last.text);
+  const known = isAsLast ? last.text : masked;
+  const text = known && carryMarks(path, known, [wanted ?? "", last?.text ?? ""]);
+  if (isSame(wanted) || (text === null && known !== null))
+    return { ...place, text: wanted, ...agreed, hasOtherSecret: true };
+  const withOwnSecrets = text && copy && copy !== wanted ? withSecretsOf(path, copy, text) : null;
+  return {
+    ...place,
+    text,
+    ...agreed,
+    ...(isAsLast && last.run !== undefined && { run: last.run }),
+    ...(withOwnSecrets !== null && !isSame(withOwnSecrets) && { hasOtherSecret: true }),
+  };
 }

@@ -8,12 +8,14 @@ import {
   readStartNote,
 } from "#apply/prepare/index.js";
 import { writeFile } from "#disk/index.js";
+import { maskSecrets } from "#formats/secrets/index.js";
 import { type FleetChange, openFleetFile } from "#hosts/discover/index.js";
 import { distinctBy, type Fleet, isSpareNic, type Port, type Segment, sha256Of } from "#model/index.js";
 import { addOutputFiles, orFail } from "#output/terminal/index.js";
 import type { ReadPlan } from "#plan/file/index.js";
 import {
   type AppliedFiles,
+  digestOfText,
   FLEET_FILE,
   findWorkingState,
   inheritApplied,
@@ -76,7 +78,8 @@ export async function syncCheckout(request: SyncRequest): Promise<SyncResult> {
   const result = { isWritten, fleetChanges, logins };
   const placed = (file: DifferingFile): DifferingFile => ({ ...file, path: join(directory, file.path) });
   if (last === null) return { ...result, files: files.map(placed), snapshot: null };
-  const applied = describeApplied(request, isHome ? note : null, readAppliedFiles(last.directory));
+  const known = describeApplied(request, isHome ? note : null, readAppliedFiles(last.directory));
+  const applied = isWritten && isHome ? withAgreed(known, files) : known;
   const isFromInit = isHome && findKnownFindings(directory) !== null;
   const refreshed = await refreshSnapshot(
     { ...request, fleet: withRenamedPorts(request) },
@@ -190,6 +193,16 @@ function findAssumedPorts(fleet: Fleet, { before, after }: ReadPlan): readonly S
   return (listed.size === 0 ? [] : after.segments)
     .map(({ id, ports }) => ({ id, ports: ports.filter(isAssumed) }))
     .filter(({ ports }) => ports.length > 0);
+}
+
+/** What a run has given both sides is what they last had in common. A host that has since lost it has drifted. */
+function withAgreed(applied: AppliedFiles, written: readonly DifferingFile[]): AppliedFiles {
+  const files = (applied.files ?? []).map((file) => {
+    const own = written.find(({ path }) => path === file.path);
+    if (own?.kind !== "behind" || file.run !== undefined) return file;
+    return { ...file, agreed: digestOfText(own.text && maskSecrets(own.path, own.text)) };
+  });
+  return { ...applied, files };
 }
 
 function describeApplied(

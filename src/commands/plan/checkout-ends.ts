@@ -1,7 +1,8 @@
 import { basename, dirname } from "node:path";
 import type { ConfigurationTree } from "#model/index.js";
+import { fewQuoted } from "#model/text/index.js";
 import { type CommandContext, findFleet, noteTaken, orFail, usageFailure } from "#output/terminal/index.js";
-import { findCommit, findSource, listHeldFiles, loadFleet, openTree } from "#workspace/index.js";
+import { findCommit, findSource, isDownIn, listHeldFiles, loadFleet, openTree } from "#workspace/index.js";
 import type { ChangeOptions } from "./change-option.js";
 
 const HEAD = "git:HEAD";
@@ -15,7 +16,9 @@ export function findCheckoutEnds(options: ChangeOptions, context: CommandContext
   const snapshot = options.snapshot ?? newest;
   if (options.fleet === undefined) noteTaken(orFail(findSource(".", { nowMs: Date.now() })), context);
   const committed = openHead(fleet);
-  const isKnown = snapshot !== null && listHeldFiles(snapshot, orFail(loadFleet(fleet)).fleet).length > 0;
+  const loaded = snapshot === null ? null : orFail(loadFleet(fleet)).fleet;
+  const known = new Set(snapshot && loaded ? listHeldFiles(snapshot, loaded).map(({ host }) => host) : []);
+  const isKnown = known.size > 0;
   if (committed === null && !isKnown)
     throw usageFailure(
       `Nothing says which files the hosts have: they were not read, and \`${fleet}\` is in no commit.`,
@@ -24,6 +27,13 @@ export function findCheckoutEnds(options: ChangeOptions, context: CommandContext
   if (!isKnown)
     context.note(
       "Warning: The hosts' files were not read, so this plans only your uncommitted edits. To read the hosts, add `--refresh`.\n",
+    );
+  const unknown = (loaded?.hosts ?? []).flatMap(({ id }) =>
+    snapshot && isDownIn(snapshot, id) && !known.has(id) ? id : [],
+  );
+  if (isKnown && unknown.length > 0)
+    context.note(
+      `Warning: The files of ${fewQuoted(unknown)} were not read, so they are taken to match the last commit.\n`,
     );
   const name = basename(fleet);
   const isFleetEdited = committed !== null && committed.read(name) !== orFail(openTree(fleet)).read(name);

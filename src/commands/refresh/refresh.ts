@@ -63,7 +63,7 @@ export async function refresh(options: RefreshOptions, context: CommandContext):
   const known = (isWorking && findKnownFindings(folder)?.digests) || {};
   const copied = findOwners(fleet, Object.keys(known));
   const inherited = inheritApplied(fleetFile);
-  const files = isWorking ? { fleetFile, earlier: inherited.files ?? [] } : null;
+  const files = isCopy ? null : { fleetFile, earlier: inherited.files ?? [] };
   // The operator has measured because the model alone was not enough.
   const measures = options.measure === true || wasMeasured(folder);
   const runs = listOwnRuns(state, fleetFile);
@@ -75,7 +75,7 @@ export async function refresh(options: RefreshOptions, context: CommandContext):
   if (mayWrite) refuseUnlisted({ folder, surveys: keepCopied(reading.surveys, fleet), known });
   // No other command must take the state of a lab for that of the real hosts.
   const directory = isCopy ? `${free}-lab` : free;
-  const applied = isWorking ? renderAppliedFiles({ ...inherited, files: reading.held.files }) : [];
+  const applied = isCopy ? [] : renderAppliedFiles({ ...inherited, files: reading.held.files });
   await writeOutputTree(directory, new Map([...reading.collected.files, ...applied]), { tree: folder });
   context.note(say.saved(directory));
   if (isWorking) markLogin(options);

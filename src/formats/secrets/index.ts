@@ -5,6 +5,7 @@
  * Not for: renderers. What they get is masked already.
  * Law: masking keeps every line, changes no fact of the network, changes nothing the second time, and takes linear time.
  */
+export { carryMarks } from "./carry-marks.js";
 export { findSecretInCommand, holdsSecret, maskForReview } from "./for-review.js";
 export { maskAsConfig, maskOptions, maskOutput, maskSecrets, maskState } from "./mask.js";
 export { type MaskedTree, maskTree, originalColumn, originalTree } from "./masked-tree.js";
