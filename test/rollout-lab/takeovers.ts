@@ -41,13 +41,15 @@ export function lostAndTakenOver(
     const second = openSecondMachine(bench);
     const said = await second.say(verb, ...(verb === "rollback" ? ["--yes"] : []));
     const standing = await bench.standing(ends);
-    const claims = written.filter((entry) => entry.kind === "result" && entry.verb === "claim").length;
+    // An entry announces its request, so a kill just after the entry comes before the request.
+    const sent = (kill.when === "after" ? written.slice(0, -1) : written).flatMap((entry) =>
+      entry.kind === "intent" ? entry.verb : [],
+    );
+    const claims = sent.filter((request) => request === "claim").length;
     // A run that has not claimed all its hosts can only be unlocked, and one that has claimed none is nowhere.
     const isWhole = claims === fleet.hosts.length;
     // Until a host is asked to arm its timer, there is nothing to roll back.
-    const sent = kill.when === "after" ? written.slice(0, -1) : written;
-    const hasBegun = sent.some((entry) => entry.kind === "intent" && entry.verb === "arm");
-    const code = hasBegun || (isWhole && verb === "resume") ? 0 : claims === 0 ? 64 : 3;
+    const code = sent.includes("arm") || (isWhole && verb === "resume") ? 0 : claims === 0 ? 64 : 3;
     const wanted = isWhole && verb === "resume" ? "new" : "old";
     const problems = [
       ...(end.kind === "killed" ? [] : [`the controller was not killed: ${JSON.stringify(end)}`]),
