@@ -63,19 +63,19 @@ describe.each(["full", "small"])("An inspection of the %s host", (host) => {
 });
 
 it("A network file has a stamp that follows its text, and that is no digest if the file is private", async () => {
-  const script = `mkdir -p /etc/netplan; cd /etc/netplan; echo a >open.yaml; echo a >closed.yaml; chmod 600 closed.yaml`;
+  const script = `mkdir -p /etc/netplan; cd /etc/netplan; echo a >open.yaml; echo a >closed.yaml; chmod 600 closed.yaml; touch -d @7 closed.yaml`;
   const inRoot = (text: string) =>
     askHost(sessionOf, hostId("small"), { script: text, words: [], timeoutMs: 60_000 });
   await inRoot(script);
   const { files } = await scan("small");
   expect(files).toEqual({
     "/etc/netplan/open.yaml": sha256Of("a\n"),
-    "/etc/netplan/closed.yaml": expect.stringMatching(/^2-\d+$/),
+    "/etc/netplan/closed.yaml": "7",
   });
   await inRoot("echo bb >/etc/netplan/closed.yaml; touch -d '2001-01-01 00:00' /etc/netplan/open.yaml");
   expect((await scan("small")).files).toEqual({
     ...files,
-    "/etc/netplan/closed.yaml": expect.stringMatching(/^3-/),
+    "/etc/netplan/closed.yaml": expect.stringMatching(/^\d{10}$/),
   });
 });
 

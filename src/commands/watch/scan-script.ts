@@ -11,7 +11,8 @@ const NETWORK_FILES = [
  * The part of `readCollectScript` that every round needs and that requires no privileges, in the same format and with a tenth of the
  * processes. A line that starts with `!` becomes a header. With the argument `etcd` it also fetches the member's metrics.
  *
- * A network file that not everyone may read can hold a secret, so its size and time stand for it, and no digest.
+ * A network file that not everyone may read can hold a secret, so its time stands for it, and no digest. BusyBox may lack `stat`,
+ * and its `find` drops an `-exec +` once a path is missing.
  */
 export const SCAN_SCRIPT = `
 ${TOOL_PATH}
@@ -43,7 +44,7 @@ line() { read -r text <"$1" && echo "$text"; }
   else echo '!missing sysctl.txt'; fi
   echo '!file arp'; cat /proc/net/arp
   echo '!file stamps'
-  find -L ${NETWORK_FILES.join(" ")} -maxdepth 0 -type f \\( -perm -004 -exec sha256sum {} + -o -exec stat -L -c '%s-%Y  %n' {} + \\)
+  find -L ${NETWORK_FILES.join(" ")} -maxdepth 0 -type f \\( -perm -004 -exec sha256sum {} \\; -o -exec date -r {} '+%s  {}' \\; \\)
   echo '!file boot'; line /proc/sys/kernel/random/boot_id
   echo '!file connections'; line ../netfilter/nf_conntrack_count; line ../netfilter/nf_conntrack_max
   if [ "\${1-}" = etcd ]; then
