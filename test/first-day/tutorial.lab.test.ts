@@ -64,6 +64,11 @@ $ answer no 'apply --change guarded.yaml' # exits 3
 This plan is guarded, not proved. ...
 $ pm status --list | grep -c '^20'
 3
+$ on node-2 'echo "10.0.0.8 printer" >> /etc/hosts'
+$ pm rollback --yes
+$ pm check | grep -o 'drift:node-2:/etc/[a-z]*' | sort -u
+drift:node-2:/etc/hosts
+drift:node-2:/etc/netplan
 `;
 
 it("The tutorial has fewer than 1,000 words", () => {
