@@ -2,7 +2,7 @@ import { dirname } from "node:path";
 import { withSecretsOf } from "#formats/secrets/index.js";
 import { type Fleet, groupBy } from "#model/index.js";
 import { orFail } from "#output/terminal/index.js";
-import { lastingStepsOf, type ReadPlan } from "#plan/file/index.js";
+import { lastingStepsOf, listWritten, type ReadPlan } from "#plan/file/index.js";
 import {
   type ComparedFile,
   compareHeldFiles,
@@ -16,7 +16,6 @@ import {
   openTree,
 } from "#workspace/index.js";
 import { closeCopies } from "../init/close-copies.js";
-import { listWritten } from "./left-behind.js";
 import { type DifferingFile, writeFiles } from "./sync-files.js";
 
 /** A checkout, by its fleet file. */
@@ -53,7 +52,7 @@ export function findRewritten(
   const steps = lastingStepsOf(plan);
   const { held: start } = locateEnds(plan, run.fleetFile);
   if (steps.length === 0 || start === undefined || snapshot === null) return [];
-  const planned = listWritten(run.read);
+  const planned = listWritten(plan);
   const wasInLine = ({ host, path, text, agreed }: HeldFile): boolean =>
     agreed === digestOfText(text) && !planned.has(path) && steps.some((step) => step.host === host);
   const paths = new Set(

@@ -3,11 +3,10 @@ import { join } from "node:path";
 import { maskSecrets } from "#formats/secrets/index.js";
 import { copyOf, describeState, type HostSurvey, withPorts } from "#hosts/discover/index.js";
 import { type HostId, type Snapshot, sha256Of, tryRead } from "#model/index.js";
-import { lastingStepsOf, type PlanFile } from "#plan/file/index.js";
+import { lastingStepsOf, listWritten, type PlanFile } from "#plan/file/index.js";
 import { loadSnapshot } from "#workspace/index.js";
 import { closeCopies, listPrivateCopies } from "../init/close-copies.js";
 import { findKnownFindings, type InitFindings } from "../init/findings.js";
-import { listWritten } from "./left-behind.js";
 import type { DifferingFile, RunEnd } from "./sync-files.js";
 import { updateFindings } from "./update-findings.js";
 
@@ -27,7 +26,7 @@ export function findStaleCopies({ directory, plan, surveys }: SurveyedRun): read
   const digests = findKnownFindings(directory)?.digests;
   if (digests === undefined) return [];
   const steps = lastingStepsOf(plan);
-  const planned = listWritten({ plan });
+  const planned = listWritten(plan);
   return [...surveys].flatMap(([host, { files, unread }]) => {
     const written = steps.flatMap((step) => (step.host === host ? step.files : []));
     return [...new Set([...EDITED_ON_HOST, ...written.map(({ at }) => at)])].flatMap((at) => {
@@ -81,7 +80,7 @@ function factsOf({ hosts }: Snapshot, id: HostId, survey: HostSurvey): readonly 
 
 /** A copy that equals its host's file holds no edit. After a rollback, the operator's own edits count as edits again. */
 function findDigests({ directory, plan, end, surveys }: SurveyedRun): InitFindings["digests"] {
-  const ownEdits = end === "before" && plan.to === "." ? listWritten({ plan }) : new Set();
+  const ownEdits = end === "before" && plan.to === "." ? listWritten(plan) : new Set();
   const digests: Record<string, string> = {};
   for (const [host, { files }] of surveys) {
     for (const [at, text] of files) {

@@ -1,5 +1,5 @@
 import { fewQuoted, shellQuote } from "#model/text/index.js";
-import { lastingStepsOf, type ReadPlan } from "#plan/file/index.js";
+import { listWritten, type ReadPlan } from "#plan/file/index.js";
 import {
   digestOfText,
   type HeldFile,
@@ -24,7 +24,7 @@ interface EndedRun {
 export function listBehind(run: EndedRun, earlier: readonly HeldFile[] = []): readonly HeldFile[] {
   const { folder, read, end, fleetFile } = run;
   const { down = [] } = read.plan;
-  const written = listWritten(read);
+  const written = listWritten(read.plan);
   const isDown = (host: string): boolean => down.some((each) => each.host === host);
   const kept = earlier.map(({ run: missed, ...file }): HeldFile => {
     const isSettled = missed === folder.runId || (written.has(file.path) && !isDown(file.host));
@@ -49,7 +49,7 @@ export function listBehind(run: EndedRun, earlier: readonly HeldFile[] = []): re
 
 /** A rollback also takes back that host and checkout had the run's text in common. */
 function withAgreedAtStart({ read, fleetFile }: EndedRun, files: readonly HeldFile[]): readonly HeldFile[] {
-  const written = listWritten(read);
+  const written = listWritten(read.plan);
   const { held } = locateEnds(read.plan, fleetFile);
   const atStart = (held !== undefined && readAppliedFiles(held)?.files) || [];
   return files.map((file) => {
@@ -58,12 +58,6 @@ function withAgreedAtStart({ read, fleetFile }: EndedRun, files: readonly HeldFi
     const agreed = atStart.find(({ host, path }) => host === file.host && path === file.path)?.agreed;
     return agreed === undefined ? rest : { ...rest, agreed };
   });
-}
-
-/** The checkout's paths of the files that a run writes. */
-export function listWritten({ plan }: Pick<ReadPlan, "plan">): ReadonlySet<string> {
-  const sources = lastingStepsOf(plan).flatMap(({ files }) => files.flatMap(({ source }) => source ?? []));
-  return new Set([...plan.files, ...sources].map(({ path }) => path));
 }
 
 /** Says which hosts lack the change of a run, and how they get it. */

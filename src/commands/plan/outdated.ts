@@ -2,7 +2,7 @@ import { dirname } from "node:path";
 import { attempt, type Failure, hasDigest, ok } from "#model/index.js";
 import { fewQuoted } from "#model/text/index.js";
 import { type CommandContext, findLaterRun } from "#output/terminal/index.js";
-import { lastingStepsOf, type PlanFile } from "#plan/file/index.js";
+import { listWritten, type PlanFile } from "#plan/file/index.js";
 import {
   compareHeldFiles,
   digestOfText,
@@ -62,15 +62,6 @@ export function noteOtherFiles(
 export function isHome(fleet: string, tree: string | undefined): boolean {
   if (tree === undefined) return true;
   return !tree.startsWith("git:") && realPlace(placeOfTree(fleet, tree)) === realPlace(dirname(fleet));
-}
-
-/** The digests of the new files. A host may have its new file already, after a run that left out another. */
-function listWritten(plan: PlanFile): ReadonlyMap<string, string | null> {
-  const sources = lastingStepsOf(plan).flatMap(({ files }) => files.flatMap(({ source }) => source ?? []));
-  return new Map([
-    ...sources.map(({ path, sha256 }) => [path, sha256] as const),
-    ...plan.files.map(({ path, after }) => [path, after] as const),
-  ]);
 }
 
 /** A path in the checkout, and the digest of that file on its host; null if the host has none. */

@@ -87,3 +87,4 @@ export type { Told } from "./told.js";
 export { requireCurrent } from "./upgrade.js";
 export { listAccepted, type Waiver } from "./waivers.js";
 export { buildPlanFile, type PlanContext } from "./write.js";
+export { listWritten } from "./written-files.js";
