@@ -22,8 +22,9 @@ export function isDevice(host: Host): boolean {
 }
 
 /** The same of a host of the fleet file. */
-export function hasNoLogin({ device, configuration }: Pick<FleetHost, "device" | "configuration">): boolean {
-  return device !== undefined || configuration.some(({ dialect }) => dialect === "routeros");
+export function hasNoLogin(host: Pick<FleetHost, "device" | "configuration" | "isElsewhere">): boolean {
+  const { device, configuration, isElsewhere = false } = host;
+  return isElsewhere || device !== undefined || configuration.some(({ dialect }) => dialect === "routeros");
 }
 
 /** The hosts of a fleet that have a login. */

@@ -18,7 +18,7 @@ export interface Fleet {
   readonly segments: readonly FleetSegment[];
   readonly clusters: readonly Cluster[];
   readonly zones: readonly Zone[];
-  /** The host the operator works from, or null where that is outside the fleet. */
+  /** A host whose SSH to the others every plan keeps, or null. It need not be this machine. */
   readonly operator: HostId | null;
   /** Added to the default invariant (what works before must work after and in between), or loosening it. */
   readonly invariants: readonly Invariant[];
@@ -53,6 +53,10 @@ export interface FleetHost {
   readonly ipv6Sysctls?: ReadonlyMap<string, number>;
   /** What is known about a host without a login; missing if its configuration describes it. */
   readonly device?: DeviceFacts;
+  /** It is the `operator`, and has no `ssh` and no role: somebody's own machine. Only commands that run on it can read or change it. */
+  readonly isWorkstation?: true;
+  /** It is a workstation, and this command runs on another machine. */
+  readonly isElsewhere?: true;
   readonly source: Source;
 }
 

@@ -26,6 +26,8 @@ const heldSchema = z.object({
   hasOtherSecret: z.literal(true).exactOptional(),
   /** The checkout has no copy, and the host's network does not come from it. No plan removes it. */
   isUnlisted: z.literal(true).exactOptional(),
+  /** Whether a file that a package has brought is still as it came. The checkout needs no copy of one that is. */
+  stock: z.enum(["unchanged", "changed"]).exactOptional(),
 });
 
 /** The content of that file. */

@@ -86,12 +86,17 @@ function listDifferences({ fleetFile, fleet, tree, snapshot }: WantedFiles): rea
     agreed === maskedDigest(tree, path)
       ? [agreed]
       : [shared[path], agreed].filter((digest) => digest !== undefined);
-  const read = held
-    .filter(({ isUnlisted }) => !isUnlisted)
-    .map(({ host, path, at = path, text, agreed, hasOtherSecret }) => ({
-      ...{ host: hostId(host), path, at, digest: digestOfText(text), known: knownOf(path, agreed) },
+  // That the checkout has no copy of a stock file says that nobody has changed it.
+  const counts = ({ isUnlisted, stock, path, agreed }: HeldFile): boolean =>
+    !isUnlisted || (stock === "changed" && knownOf(path, agreed).length === 0);
+  const read = held.filter(counts).map(({ host, path, at = path, text, agreed, hasOtherSecret, stock }) => {
+    const [digest, known] = [digestOfText(text), knownOf(path, agreed)];
+    return {
+      ...{ host: hostId(host), path, at, digest },
+      known: known.length === 0 && stock === "unchanged" ? [digest] : known,
       ...(hasOtherSecret && { hasOtherSecret }),
-    }));
+    };
+  });
   // A login that may not read a file knows only what runs have written.
   const paths = new Set(applied?.files?.map(({ path }) => path));
   const written = Object.entries(applied?.digests ?? {}).filter(([path]) => !paths.has(path));

@@ -64,5 +64,6 @@ export { readSavedFile } from "./read-saved-file.js";
 export { readSources } from "./read-sources.js";
 export { DIAGNOSIS_FILE } from "./snapshot-gaps.js";
 export { pathOnDisk } from "./stored-path.js";
+export { type FleetFromHere, isThisMachine, seenFromHere } from "./this-machine.js";
 export { describeCheckout, findCommit, openTree, placeOfTree } from "./tree-reference.js";
 export { findUndoneCommits, findUnreadHistory } from "./undone-commits.js";

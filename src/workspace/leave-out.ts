@@ -31,7 +31,6 @@ export function findLeftOut(
       return refuse("the fleet file has no such host", `It has ${fewQuoted(hosts.map(({ id }) => id))}.`);
     if (hasNoLogin(host))
       return refuse("it has no login, so its steps are manual", "Take it out of the change itself.");
-    if (name === fleet?.operator) return refuse("you work from it", "Take it out of the change itself.");
   }
   return ok(hosts.flatMap(({ id }) => (names.includes(id) ? id : [])));
 }

@@ -5,7 +5,13 @@ import { describe, expect, it } from "vitest";
 import { renderSnapshot } from "#formats/iproute2/index.js";
 import { SECRET_MARK } from "#formats/secrets/index.js";
 import { need, sha256Of } from "#model/index.js";
-import { loadFleet, openNetwork, renderAppliedFiles, SHARED_FINDINGS } from "#workspace/index.js";
+import {
+  type HeldFile,
+  loadFleet,
+  openNetwork,
+  renderAppliedFiles,
+  SHARED_FINDINGS,
+} from "#workspace/index.js";
 import { adoptDrift } from "../../src/commands/checkout/adopt-drift.js";
 import { saveFiles } from "../builders/saved-fleet.js";
 import { runHere } from "./in-process.js";
@@ -41,14 +47,19 @@ interface Site {
   /** What the committed findings say that the host has. */
   readonly found?: string;
   readonly script?: string;
+  /** Another file of the host. */
+  readonly beside?: HeldFile;
 }
 
-function arrange({ commits, own, held, loaded = held, agreed, found, script = ":" }: Site) {
+function arrange({ commits, own, held, loaded = held, agreed, found, script = ":", beside }: Site) {
   const folder = saveFiles({ "pointsman.yaml": FLEET, ".gitignore": "/snapshots/\n", [PATH]: loaded });
   const fleetFile = join(folder, "pointsman.yaml");
   const { snapshot } = need(openNetwork({ kind: "fleet", file: fleetFile }));
   const file = { host: "a", path: PATH, at: "/etc/netplan/lan.yaml", text: held };
-  const files = [{ ...file, ...(agreed !== undefined && { agreed: sha256Of(agreed) }) }];
+  const files = [
+    { ...file, ...(agreed !== undefined && { agreed: sha256Of(agreed) }) },
+    ...(beside ? [beside] : []),
+  ];
   const state = [...renderSnapshot(snapshot), ...renderAppliedFiles({ digests: {}, unsynced: [], files })];
   writeFiles(join(folder, SNAPSHOT), Object.fromEntries(state));
   if (found !== undefined)
@@ -238,4 +249,32 @@ it.each([
     join(folder, SNAPSHOT),
   );
   expect([files.map(({ kind }) => kind), readFileSync(join(folder, PATH), "utf8")]).toEqual([kinds, text]);
+});
+
+describe("A file that a package has brought", () => {
+  const [at, path] = ["/etc/sysctl.conf", "hosts/a/etc/sysctl.conf"];
+  const [stock, edited] = ["# Nothing\n", "net.core.somaxconn = 5000\n"];
+  const site = (beside: Pick<HeldFile, "text" | "stock" | "isUnlisted">) =>
+    arrange({ commits: [lan()], held: lan(), beside: { host: "a", path, at, ...beside } });
+  const adopt = (fleetFile: string) =>
+    adoptDrift({ fleet: need(loadFleet(fleetFile)).fleet, fleetFile }, join(fleetFile, "..", SNAPSHOT));
+
+  it("needs no copy while nobody has changed it", async () => {
+    const { run, fleetFile } = site({ text: stock, stock: "unchanged", isUnlisted: true });
+    expect([(await run("check")).code, await adopt(fleetFile)]).toEqual([0, []]);
+  });
+
+  it("is drift once it has changed on the host, which no plan deletes and `sync` adopts", async () => {
+    const { run, folder, fleetFile } = site({ text: edited, stock: "changed", isUnlisted: true });
+    expect(await run("check")).toMatchObject({ code: 3, stdout: expect.stringContaining(at) });
+    expect((await run("plan")).stdout).toMatch(/^Nothing to do/);
+    expect(await adopt(fleetFile)).toHaveLength(1);
+    expect(readFileSync(join(folder, path), "utf8")).toBe(edited);
+  });
+
+  it("is no drift if the checkout is the first to change it", async () => {
+    const { run, folder } = site({ text: stock, stock: "unchanged" });
+    writeFiles(folder, { [path]: edited });
+    expect(await run("plan")).toMatchObject({ code: 0, stdout: expect.stringMatching(/^Guarded/) });
+  });
 });

@@ -3,7 +3,6 @@ import { once } from "node:events";
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from "vitest";
-import { parse } from "yaml";
 import type { Run } from "../cli/command-line.js";
 import { buildPointsman } from "../repository/built.js";
 import { HOSTS, SmallHome } from "./small-home.js";
@@ -283,15 +282,16 @@ describe("ufw, turned on by a guarded step", () => {
   });
 });
 
-describe("an operator's machine without `ip`, such as a Mac", () => {
-  it("becomes a device and the operator", async () => {
+describe("the machine that runs `init`", () => {
+  it("is in no file that a team shares, and neither is a stock file; it needs no `ip`, as on a Mac", async () => {
     const bin = join(home.desk, "mac/bin");
     mkdirSync(bin, { recursive: true });
     writeFileSync(join(bin, "ip"), "#!/bin/sh\nexit 127\n", { mode: 0o755 });
     await runIn("mac", "init", "root@n1", "ops@n2", "root@n3", ...ssh());
-    const { operator, hosts } = parse(readFileSync(join(home.desk, "mac/pointsman.yaml"), "utf8"));
-    expect(hosts[operator].device).toMatchObject({ routes: { default: "10.7.0.1" } });
-    await runIn("mac", "collect");
+    const shared = ["pointsman.yaml", ".pointsman-found.json"].map((name) =>
+      readFileSync(join(home.desk, "mac", name), "utf8"),
+    );
+    expect(shared.join()).not.toMatch(/operator|10\.7\.0\.90|before\.rules|default\/ufw|sysctl\.conf/);
     expect(await runIn("mac", "plan", "--change", "../change.yaml")).toMatch(/^Proved/m);
   });
 });

@@ -142,6 +142,23 @@ describe("A colleague in another subnet, with a clone and a login,", { timeout: 
     await rollBackInOffice();
   });
 
+  it("is not taken for the fleet's operator, and applies a change that keeps the operator's way in", async () => {
+    const at = async (...args: readonly string[]) => {
+      const { code, text } = await inOffice(...args, "--sync");
+      return [code, text] as const;
+    };
+    for (const words of [["collect"], ["verify"]]) {
+      const { code, text } = await inOffice(...words);
+      expect(code, text).toBe(0);
+    }
+    const apply = ["apply", "--change", "change.json", "--yes", "--log-watch", "0", ...UNREAD];
+    writeFileSync(join(clone, "change.json"), "version: 1\nchanges: [{ hosts: [n1, n2, n3], prefix: 26 }]\n");
+    expect(await at(...apply)).toEqual([3, expect.stringContaining("desk")]);
+    writeFileSync(join(clone, "change.json"), `version: 1\nchanges: [${WIDER}]\n`);
+    expect(await at(...apply)).toEqual([0, expect.stringContaining("Done")]);
+    await rollBackInOffice();
+  });
+
   it("finishes a guarded run", async () => {
     await plan("{ hosts: [n1, n3], sysctls: { net.core.somaxconn: 5000 } }", "--guarded");
     await applyAndDie({ entry: "intent", like: '"confirm"', when: "before" });

@@ -1,6 +1,15 @@
 import { resolve } from "node:path";
 import { closeAfter } from "#hosts/collect/index.js";
-import { err, type Failure, type Fleet, grouped, type HostId, ok, type Result } from "#model/index.js";
+import {
+  err,
+  type Failure,
+  type Fleet,
+  grouped,
+  type HostId,
+  loginsOf,
+  ok,
+  type Result,
+} from "#model/index.js";
 import { parsePlanFile, type ReadPlan } from "#plan/file/index.js";
 import { loadFleet } from "#workspace/index.js";
 import { cacheRun, type FetchedRun, readCachedRun } from "./cache-run.js";
@@ -10,7 +19,7 @@ import { isCopy } from "./copies/fetch-note.js";
 import { joinHistory, type RunBrief } from "./copies/history.js";
 import { say } from "./copies/messages.js";
 import { type HostsRequest, openHosts } from "./open-hosts.js";
-import { listAskable, reachFleet } from "./reach-copy.js";
+import { reachFleet } from "./reach-copy.js";
 import type { FetchRequest, NamedReach } from "./request.js";
 import { hostsOfRun, readPlanOfRun } from "./run-hosts.js";
 import { controllerOf } from "./run-locks.js";
@@ -132,7 +141,8 @@ function openFleetOf(run: RunFolder | null, file: string): readonly Pick<OwnFlee
 }
 
 function hostsOfFleet({ fleet, reach, logins }: OwnFleet, plan: ReadPlan | null): Asked {
-  return { request: { ...reachFleet(fleet, reach, plan), logins }, among: listAskable(fleet, reach) };
+  const request = { ...reachFleet(fleet, reach, plan), logins };
+  return { request, among: loginsOf(fleet).filter((host) => host !== request.elsewhere) };
 }
 
 /** They are reached as the command itself will reach them, so that it needs no further login. */

@@ -99,7 +99,7 @@ export { changeTimeLimits, type TimeLimits } from "./program/time-limits.js";
 export { listUntestedAtBoot } from "./program/trial-boots.js";
 export { reviewHa } from "./quorums/review-ha.js";
 export { surveyQuorums } from "./quorums/survey-quorums.js";
-export { listAskable } from "./reach-copy.js";
+export { reachFleet } from "./reach-copy.js";
 export type {
   ApplyRequest,
   ContinueRequest,

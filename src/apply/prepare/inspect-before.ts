@@ -128,6 +128,7 @@ export async function inspectBefore(
     reach: hosts.reach,
     sessionOf: hosts.sessionOf,
     proxyOf: hosts.proxyOf,
+    thisMachine: hosts.thisMachine,
     hostProgram: hosts.hostProgram,
     statusOf: hosts.statusOf,
     measure: hosts.measure,

@@ -5,7 +5,7 @@ import {
   type RunOutcome,
 } from "#apply/engine/index.js";
 import type { CollectedHost } from "#hosts/collect/index.js";
-import { type Failure, fails, grouped, type HostId } from "#model/index.js";
+import { type Failure, fails, grouped, type HostId, type Unreachable } from "#model/index.js";
 import { fewQuoted, hostList, plural, quoted } from "#model/text/index.js";
 import type { Misfit } from "./live-fit.js";
 import { list, MAX_LINES, MAX_NAMED, NOTHING_CHANGED } from "./program/messages.js";
@@ -121,6 +121,11 @@ export const say = {
   })),
   remainingFaults: (faults: readonly string[]) =>
     `The cluster has faults that the rollback did not wait for: ${faults.join("; ")}`,
+  elsewhere: (host: string): Unreachable => ({
+    kind: "unreachable",
+    why: `\`${host}\` is the fleet's \`operator\` and has no \`ssh\`, and this is another machine.`,
+    hint: "If it is this machine, list its `macs` in the fleet file.",
+  }),
   withoutHosts: (hosts: readonly string[]) =>
     `Continuing without ${fewQuoted(hosts)}, which cannot be reached.`,
   stale: fails("altered", (misfits: readonly Misfit[]) => ({

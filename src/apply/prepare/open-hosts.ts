@@ -30,6 +30,7 @@ import { excusePeers } from "./gate-probes/excuse-peers.js";
 import { readHostProgram } from "./host-program.js";
 import { comesAndGoes } from "./live-fit.js";
 import { maskAnswers } from "./mask-answers.js";
+import { say } from "./messages.js";
 import type { OpenedHosts, OpenedReach } from "./ports/opened-hosts.js";
 import type { ApplyRequest, NamedReach, RunReach } from "./request.js";
 import type { SharedLogins } from "./shared-logins.js";
@@ -43,8 +44,10 @@ export interface HostsRequest {
   readonly destinations: ReadonlyMap<string, string>;
   /** The same when the run began, if it is continued. */
   readonly formerDestinations?: ReadonlyMap<string, string>;
-  /** The host that this program runs on, where it is one of the fleet and has no destination of its own. */
+  /** The host that this program runs on. Without a destination of its own, it needs no login. */
   readonly thisMachine: HostId | null;
+  /** A workstation that is not this machine. It is never dialled, and counts as down. */
+  readonly elsewhere?: HostId | undefined;
   /** Other addresses to connect to, in case the one a host was found at is gone. */
   readonly addressesOf: (host: HostId) => readonly string[];
   /** Those that gain or lose an address, and are followed as jump hosts too. Missing: none. */
@@ -71,7 +74,7 @@ export function openHosts(request: HostsRequest): Result<OpenedHosts, Failure> {
     return folder === STATE_FOLDER ? (stateFolders.get(host) ?? folder) : folder;
   };
   const hostProgram: HostProgram = { ...readHostProgram(), folderOf };
-  const admitted = admitFirst({ reach: maskAnswers(opened.value.reach), hostProgram }, request.admit);
+  const admitted = admitFirst({ reach: maskAnswers(opened.value.reach), hostProgram }, request);
   const { reach, failed, leaveOut, lostLogins } = trackFailures(admitted);
   const sessionOf = probeSessions(reach);
   const installed = new Set<HostId>();
@@ -89,6 +92,7 @@ export function openHosts(request: HostsRequest): Result<OpenedHosts, Failure> {
     collect: (hosts, segments, withinMs) => collectSnapshot({ sessionOf, hosts, segments, withinMs }),
     leaveOut,
     lostLogins,
+    thisMachine: request.thisMachine,
     hasPinned: opened.value.hasPinned,
     proxyOf: opened.value.proxyOf,
     pipeTo: opened.value.pipeTo,
@@ -97,12 +101,12 @@ export function openHosts(request: HostsRequest): Result<OpenedHosts, Failure> {
   });
 }
 
-function admitFirst(hosts: Unguarded, admit: HostsRequest["admit"]): HostReach {
-  if (admit === undefined) return hosts.reach;
+function admitFirst(hosts: Unguarded, { admit, elsewhere }: HostsRequest): HostReach {
   const admitted = new Set<HostId>();
   return {
     open: async (host, purpose, use) => {
-      const refusal = admitted.has(host) ? null : await admit(host, hosts);
+      if (host === elsewhere) return err(say.elsewhere(host));
+      const refusal = admit === undefined || admitted.has(host) ? null : await admit(host, hosts);
       if (refusal !== null) return err(refusal);
       admitted.add(host);
       return hosts.reach.open(host, purpose, use);

@@ -53,7 +53,8 @@ it("Hosts are reached as the fleet file says, or else as the plan does", async (
   };
   expect(need(await prepare(plan, NEVER)).hosts).toMatchObject({
     destinations: new Map([["a", "root@a"]]),
-    thisMachine: "b",
+    thisMachine: null,
+    elsewhere: "b",
     stateFolders: new Map([["a", "/etc/pointsman"]]),
   });
   expect(need(await prepare(plan, { ...NEVER, fleetPath: null })).hosts).toMatchObject({

@@ -7,13 +7,16 @@ import {
   err,
   type Failure,
   type Fleet,
+  type HostId,
   ok,
   type Result,
+  type Snapshot,
 } from "#model/index.js";
-import { wholeClustersOf } from "#plan/file/index.js";
+import { operatorOf, type PlanFile, wholeClustersOf } from "#plan/file/index.js";
 import {
   findCommit,
   isChangeFile,
+  isThisMachine,
   loadFleet,
   locateEnds,
   openPlannedTree,
@@ -39,6 +42,7 @@ import { DEFAULT_POLICY } from "./program/policy.js";
 import { type ReadyPlan, readReadyPlan } from "./program/ready-plan.js";
 import { ETCD_SNAPSHOT } from "./program/snapshot-savers.js";
 import { stateFoldersOf } from "./program/state-folders.js";
+import { locate, type Whereabouts } from "./reach-copy.js";
 import type { ApplyRequest } from "./request.js";
 import { newRunId } from "./run-id.js";
 import { buildSystems } from "./systems/build-systems.js";
@@ -79,9 +83,10 @@ export async function prepareRun(request: ApplyRequest): Promise<Result<Prepared
   const located = locateEnds(plan, request.fleetPath, { isAnywhere: true });
   const to = request.configuration ?? located.to;
   const planned = { ...located, to, start: ready.value.states[0] };
-  const systems = await findSystems(request, ready.value, planned, fleet.value);
+  const hosts = hostsRequest(request, ready.value, fleet.value);
+  const systems = await findSystems(request, ready.value, planned, hosts);
   if (!systems.ok) return systems;
-  const build = programBuilder(request, planned, systems.value);
+  const build = programBuilder(request, planned, systems.value, hosts.thisMachine);
   const program = build(ready.value, fleet.value);
   if (!program.ok) return program;
   const window = checkWindow(request.window, program.value, request.clock.now());
@@ -95,7 +100,7 @@ export async function prepareRun(request: ApplyRequest): Promise<Result<Prepared
     clusters: fleet.value?.clusters ?? wholeClustersOf(plan),
     program: program.value,
     buildAgain: build,
-    hosts: hostsRequest(request, ready.value, { fleet: fleet.value, program: program.value }),
+    hosts: { ...hosts, requestTimeoutMs: program.value.policy.requestTimeoutMs },
     oldTexts: writes ? readOldTexts(plan, planned) : new Map(),
     checkout: program.value.policy.persist === "never" ? null : buildCheckoutNote(planned),
     configurationFolder:
@@ -115,12 +120,14 @@ function programBuilder(
   request: ApplyRequest,
   planned: PlannedTree,
   systems: ReadonlyMap<string, string>,
+  thisMachine: HostId | null,
 ): NonNullable<PreparedRun["buildAgain"]> {
   const runId = newRunId(request.clock.now());
   return (ready, fleet) =>
     buildRunProgram(ready, {
       runId,
       fleet,
+      thisMachine,
       policy: request.policy,
       openTree: (): Result<ConfigurationTree, Failure> => openPlannedTree(planned),
       systems,
@@ -150,7 +157,7 @@ async function findSystems(
   request: ApplyRequest,
   ready: ReadyPlan,
   planned: PlannedTree,
-  fleet: Fleet | null,
+  reached: HostsRequest,
 ): Promise<Result<ReadonlyMap<string, string>, Failure>> {
   const { systems, policy, reach, buildWith, tell = () => undefined } = request;
   const hosts = policy.persist === "never" ? [] : findUnbuilt(ready, systems);
@@ -161,8 +168,7 @@ async function findSystems(
   const base = isChangeFile(planned) ? planned.from : planned.to;
   const [commit, head] = [base, "git:HEAD"].map((name) => findCommit(planned.fleetFile, name));
   if (commit && commit !== head) tell(sayOfSystems.otherCommit(commit));
-  const program = { hosts, policy: DEFAULT_POLICY };
-  const built = await closeAfter(openHosts(hostsRequest(request, ready, { fleet, program })), (opened) => {
+  const built = await closeAfter(openHosts(reached), (opened) => {
     const { sessionOf, pipeTo = async () => err("no stream to the host") } = opened;
     return buildSystems({ hosts, planned, files, buildWith: buildWith ?? null, tell, sessionOf, pipeTo });
   });
@@ -178,13 +184,10 @@ function checkSystems(ready: ReadyPlan, systems: ReadonlyMap<string, string>): R
   return ok(null);
 }
 
-/** What it takes of a program to reach its hosts. */
-type ReachedHosts = Pick<RunProgram, "hosts"> & { readonly policy: { readonly requestTimeoutMs: number } };
-
 function hostsRequest(
   { reach, ...request }: ApplyRequest,
   { plan, states }: ReadyPlan,
-  { fleet, program }: { readonly fleet: Fleet | null; readonly program: ReachedHosts },
+  fleet: Fleet | null,
 ): HostsRequest {
   const named =
     fleet === null
@@ -193,11 +196,16 @@ function hostsRequest(
   return {
     reach,
     destinations: new Map(named.flatMap(({ name, ssh }) => (ssh === null ? [] : [[name, ssh] as const]))),
-    thisMachine: program.hosts.find((host) => host === (fleet?.operator ?? plan.operator)) ?? null,
+    ...(fleet === null ? locateByPlan(plan, states[0]) : locate(fleet, reach, states[0])),
     addressesOf: (host) => findOtherAddresses(plan, states, host),
     movingHosts: findMovingHosts(plan, states),
     detours: detoursOf(plan, states, request),
-    requestTimeoutMs: program.policy.requestTimeoutMs,
+    requestTimeoutMs: DEFAULT_POLICY.requestTimeoutMs,
     stateFolders: stateFoldersOf(named),
   };
+}
+
+function locateByPlan(plan: PlanFile, start: Snapshot): Whereabouts {
+  const operator = operatorOf(plan);
+  return { thisMachine: operator !== null && isThisMachine(operator, () => start) ? operator : null };
 }

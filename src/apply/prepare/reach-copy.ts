@@ -1,7 +1,6 @@
-import { existsSync } from "node:fs";
-import { stateFolderHere } from "#hosts/collect/index.js";
-import { type Fleet, type HostId, loginsOf } from "#model/index.js";
+import { type Fleet, loginsOf, type Snapshot } from "#model/index.js";
 import type { ReadPlan } from "#plan/file/index.js";
+import { seenFromHere } from "#workspace/index.js";
 import { readCachedRun } from "./cache-run.js";
 import { askCopies } from "./copies/ask-copies.js";
 import { agrees, findHead } from "./copies/choose-copy.js";
@@ -25,7 +24,7 @@ export function reachFleet(fleet: Fleet, reach: RunReach, plan: ReadPlan | null)
   return {
     reach,
     destinations: new Map(fleet.hosts.flatMap(({ id, ssh }) => (ssh === null ? [] : [[id, ssh] as const]))),
-    thisMachine: findOperatorWithoutLogin(fleet),
+    ...locate(fleet, reach),
     addressesOf: (host) => (plan === null ? [] : findOtherAddresses(plan.plan, states, host)),
     movingHosts: plan === null ? [] : findMovingHosts(plan.plan, states),
     requestTimeoutMs: DEFAULT_POLICY.requestTimeoutMs,
@@ -33,18 +32,13 @@ export function reachFleet(fleet: Fleet, reach: RunReach, plan: ReadPlan | null)
   };
 }
 
-/**
- * The hosts that can be asked for runs. The fleet's `operator` has no login, and may be another machine than this. It is asked here only if
- * runs have been here, and its copy then shows whether it is that host.
- */
-export function listAskable(fleet: Fleet, reach: RunReach): readonly HostId[] {
-  const isAbsent = reach.kind === "ssh" && !existsSync(stateFolderHere());
-  return loginsOf(fleet).filter((host) => !isAbsent || host !== findOperatorWithoutLogin(fleet));
+/** Which host of a fleet this machine is, and which is somebody else's. */
+export function locate(fleet: Fleet, reach: RunReach, state?: Snapshot): Whereabouts {
+  const { thisMachine, hosts } = seenFromHere(fleet, reach, state);
+  return { thisMachine, elsewhere: hosts.find(({ isElsewhere }) => isElsewhere)?.id };
 }
 
-function findOperatorWithoutLogin({ hosts, operator }: Fleet): HostId | null {
-  return hosts.find(({ id, ssh }) => id === operator && ssh === null)?.id ?? null;
-}
+export type Whereabouts = Pick<HostsRequest, "thisMachine" | "elsewhere">;
 
 /** Reaches the hosts of a run that began elsewhere. To that run, a host is down unless it is in the fleet file and its copy agrees. */
 export function reachCopy(
@@ -52,7 +46,7 @@ export function reachCopy(
   { fleet, reach, plan }: { readonly fleet: Fleet; readonly reach: RunReach; readonly plan: ReadPlan | null },
 ): HostsRequest {
   const { agreeing = [], differing = [], settledTurn = 0 } = readFetchNote(run.folder) ?? {};
-  const askable = listAskable(fleet, reach);
+  const askable = loginsOf(fleet);
   const admit: HostsRequest["admit"] = async (host, hosts) => {
     if (!askable.includes(host)) return say.notInFleet(host);
     if (agreeing.includes(host)) return null;

@@ -15,7 +15,7 @@ import { isCopy } from "./copies/fetch-note.js";
 import { say as sayOfCopies } from "./copies/messages.js";
 import { say } from "./messages.js";
 import { detoursOf, findMovingHosts, findOtherAddresses, type HostsRequest } from "./open-hosts.js";
-import { reachCopy } from "./reach-copy.js";
+import { locate, reachCopy, type Whereabouts } from "./reach-copy.js";
 import type { RunReach } from "./request.js";
 import type { RecordedRun } from "./select-run.js";
 import { readStartNote, type StartNote } from "./start-note.js";
@@ -39,7 +39,6 @@ export function hostsOfRun(run: RecordedRun, given: GivenReach): Result<RunHosts
   if (!fleet.ok) return fleet;
   const plan = readPlanOfRun(folder);
   if (isCopy(folder)) return hostsOfCopy(run, fleet.value, { reach, plan, logins: given.logins });
-  const here = note?.thisMachine ?? null;
   const addressesOf = (host: HostId): readonly string[] =>
     plan === null ? [] : findOtherAddresses(plan.plan, [plan.before, plan.after], host);
   return ok({
@@ -55,7 +54,7 @@ export function hostsOfRun(run: RecordedRun, given: GivenReach): Result<RunHosts
             )
           : destinationsOf(fleet.value, note),
       formerDestinations: destinationsOf(null, note),
-      thisMachine: here === null ? null : hostId(here),
+      ...locateAgain(note, fleet.value?.name === program.fleet ? fleet.value : null, reach),
       addressesOf,
       movingHosts: plan === null ? [] : findMovingHosts(plan.plan, [plan.before, plan.after]),
       detours: plan === null ? undefined : detoursOf(plan.plan, [plan.before, plan.after], {}),
@@ -65,6 +64,16 @@ export function hostsOfRun(run: RecordedRun, given: GivenReach): Result<RunHosts
     fleet: fleet.value,
     clusters: fleet.value?.clusters ?? (plan === null ? [] : wholeClustersOf(plan.plan)),
   });
+}
+
+/**
+ * The run's directory may have been copied to another machine. Only a MAC address shows that, since the run itself may have changed the
+ * address by which this one was known.
+ */
+function locateAgain(note: StartNote | null, fleet: Fleet | null, reach: RunReach): Whereabouts {
+  const noted = note?.thisMachine ? hostId(note.thisMachine) : null;
+  const isOpen = fleet === null || fleet.hosts.some(({ id, macs }) => id === noted && macs.size === 0);
+  return isOpen ? { thisMachine: noted } : locate(fleet, reach);
 }
 
 function hostsOfCopy(

@@ -114,10 +114,15 @@ async function surveyConnections(
   { stateFolder, accepted = [] }: ApplyRequest,
   { ready, program, fleet }: Pick<PreparedRun, "ready" | "program" | "fleet">,
   live: Snapshot,
-  { sessionOf }: OpenedHosts,
+  { sessionOf, thisMachine }: OpenedHosts,
 ): Promise<ReturnType<typeof fitToConnections> | null> {
   if (program.fix !== undefined || program.phases.length === 0) return null;
   const recentRuns = findRecentTraces(listRuns(stateFolder, program.fleet));
   const traffic = await readConnections(sessionOf, live, { recentRuns });
-  return fitToConnections(ready, { live, traffic, accepted: [...accepted, ...(fleet?.accept ?? [])] });
+  return fitToConnections(ready, {
+    live,
+    traffic,
+    thisMachine,
+    accepted: [...accepted, ...(fleet?.accept ?? [])],
+  });
 }

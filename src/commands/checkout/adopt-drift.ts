@@ -30,7 +30,8 @@ export async function adoptDrift(checkout: Checkout, snapshot: string): Promise<
   const tree = orFail(openTree(checkout.fleetFile));
   const held = listHeldFiles(snapshot, checkout.fleet);
   const unlisted = held.filter(
-    ({ path, isUnlisted, agreed }) => isUnlisted && agreed === undefined && tree.read(path) === null,
+    ({ path, isUnlisted, agreed, stock }) =>
+      isUnlisted && !stock && agreed === undefined && tree.read(path) === null,
   );
   const files = [
     ...listDrift(checkout, snapshot),
@@ -53,8 +54,10 @@ export function findRewritten(
   const { held: start } = locateEnds(plan, run.fleetFile);
   if (steps.length === 0 || start === undefined || snapshot === null) return [];
   const planned = listWritten(plan);
-  const wasInLine = ({ host, path, text, agreed }: HeldFile): boolean =>
-    agreed === digestOfText(text) && !planned.has(path) && steps.some((step) => step.host === host);
+  const wasInLine = ({ host, path, text, agreed, stock }: HeldFile): boolean =>
+    (agreed === undefined ? stock === "unchanged" : agreed === digestOfText(text)) &&
+    !planned.has(path) &&
+    steps.some((step) => step.host === host);
   const paths = new Set(
     listHeldFiles(start, run.fleet).flatMap((file) => (wasInLine(file) ? file.path : [])),
   );

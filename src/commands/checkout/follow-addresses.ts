@@ -28,7 +28,7 @@ export async function findMovedLogins(
   });
   const destinations = new Map<string, string>(
     fleet.hosts
-      .filter((host) => !hasNoLogin(host) && (host.ssh !== null || host.id !== fleet.operator))
+      .filter((host) => !hasNoLogin(host) && !host.isWorkstation)
       .map(({ id, ssh }) => [id, ssh ?? id]),
   );
   const logins: MovedLogin[] = [];

@@ -46,10 +46,8 @@ export async function recordFiles(request: FilesRequest): Promise<RecordedFiles>
   const placed = tree.ok ? attempt(() => ok(listPlacedFiles(fleet, tree.value))) : tree;
   if (!tree.ok || !placed.ok) return { files: earlier, unread: [] };
   const [placesOf, earlierOf] = [groupBy(placed.value, hostOf), groupBy(earlier, hostOf)];
-  // Without a login of its own, the `operator` is another machine for each colleague.
-  const asked = fleet.hosts.filter(
-    ({ id, ssh }) => hosts.includes(id) && (id !== fleet.operator || ssh !== null),
-  );
+  // Only one colleague can read a workstation, and all must get the same answer.
+  const asked = fleet.hosts.filter(({ id, isWorkstation }) => hosts.includes(id) && !isWorkstation);
   const surveys = keepCopied(request.surveys, fleet);
   const read = await inParallel(asked, 16, (host) =>
     recordHost(
@@ -93,9 +91,10 @@ async function recordHost(
   files: HostFiles,
 ): Promise<readonly HeldFile[]> {
   const { host, tree, placed, earlier } = files;
+  const survey = surveys.get(host.id);
   const places = new Map([
     ...earlier.flatMap(({ path, at }) => (at === undefined ? [] : [[path, at] as const])),
-    ...findNewPlaces(files, surveys.get(host.id)),
+    ...findNewPlaces(files, survey),
     ...placed.map(({ path, at }) => [path, at] as const),
   ]);
   const texts = await readFiles(sessionOf, host.id, [...new Set(places.values())]);
@@ -103,9 +102,9 @@ async function recordHost(
     const own = texts.get(at);
     const last = earlier.find((file) => file.path === path);
     const isSecret = [own, tree.read(path)].some((text) => text && maskAsConfig(at, text) === null);
-    return own === undefined || isSecret
-      ? []
-      : [describeFile({ host: host.id, path, at }, own, { tree, last })];
+    if (own === undefined || isSecret) return [];
+    const stock = survey?.stock?.get(at);
+    return [{ ...describeFile({ host: host.id, path, at }, own, { tree, last }), ...(stock && { stock }) }];
   });
   const network = listNetworkFiles(
     host,

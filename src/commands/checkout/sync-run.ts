@@ -116,7 +116,11 @@ async function isOfReplica({ hosts, fleet, fleetFile, read }: RunToFollow): Prom
 }
 
 /** A lab's copy of the fleet says nothing about the real hosts. A lab that `init` has discovered is the fleet itself. */
-export async function isReplica({ reach }: HostsRequest, fleet: Fleet, fleetFile: string): Promise<boolean> {
+export async function isReplica(
+  { reach }: Pick<HostsRequest, "reach">,
+  fleet: Fleet,
+  fleetFile: string,
+): Promise<boolean> {
   if (reach.kind !== "ssh") return fleet.hosts.some(({ ssh }) => ssh !== null);
   if (reach.configFile === null) return false;
   const file = resolve(reach.configFile);

@@ -23,6 +23,7 @@ import {
   readAppliedFiles,
   realPlace,
 } from "#workspace/index.js";
+import { closeCopies } from "../init/close-copies.js";
 import { findKnownFindings } from "../init/findings.js";
 import { findRewritten } from "./adopt-drift.js";
 import { findMovedLogins, type MovedLogin } from "./follow-addresses.js";
@@ -91,7 +92,9 @@ export async function syncCheckout(request: SyncRequest): Promise<SyncResult> {
   const stale = distinctBy([...findStaleCopies(surveyed), ...rewritten], ({ path }) => path).filter(
     ({ path }) => !files.some((file) => file.path === path),
   );
+  const added = rewritten.flatMap(({ path }) => (existsSync(join(directory, path)) ? [] : path));
   if (isWritten) await writeBehind(folder, directory, stale);
+  closeCopies(directory, added);
   if (isFromInit && refreshed.directory !== null)
     await recordRun(surveyed, { old: last.directory, now: refreshed.directory });
   return { ...result, files: [...files, ...stale].map(placed), snapshot: { directory: refreshed.directory } };

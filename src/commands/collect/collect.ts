@@ -24,7 +24,7 @@ import {
   type Result,
   type Traffic,
 } from "#model/index.js";
-import { loadFleet } from "#workspace/index.js";
+import { loadFleet, seenFromHere } from "#workspace/index.js";
 
 /** What `collect` is asked to do. */
 export interface CollectRequest {
@@ -56,7 +56,7 @@ export async function collect(
 ): Promise<Result<CollectResult, Failure>> {
   const loaded = loadFleet(request.fleetPath);
   if (!loaded.ok) return loaded;
-  const { fleet } = loaded.value;
+  const fleet = seenFromHere(loaded.value.fleet, request.reach);
   return closeAfter(openReachTo(fleet, request.reach), async (reach) =>
     ok(await collectFrom(fleet, probeSessions(reach), run)),
   );

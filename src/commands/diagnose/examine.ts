@@ -43,6 +43,7 @@ import {
   MEASURED_FILE,
   openNetwork,
   renderAppliedFiles,
+  seenFromHere,
   withOtherInputs,
 } from "#workspace/index.js";
 import { recordFiles } from "../checkout/record-files.js";
@@ -75,11 +76,11 @@ export async function examine({
 }: ExamineRequest): Promise<Result<null, Failure>> {
   const loaded = loadFleet(source.fleet.file);
   if (!loaded.ok) return loaded;
-  const { fleet } = loaded.value;
+  const fleet = seenFromHere(loaded.value.fleet, reach);
   let known: readonly Snapshot[] = [];
   const detours: DetourOptions = {
     mayPin,
-    candidatesOf: (host) => findDetours(host, known, fleet.operator),
+    candidatesOf: (host) => findDetours(host, known, fleet.thisMachine),
     onTaken: (host, detour) => tell(describeDetour(host, detour)),
   };
   return closeAfter(openReachTo(fleet, reach, detours), async (opened) => {

@@ -66,7 +66,7 @@ function overSsh(seen: readonly Seen[], others: readonly string[] = []): void {
   const named = nameAll(
     {
       known: file.value.known,
-      logins: { sshOf: ({ ssh }) => ssh, isHere: () => false },
+      logins: { sshOf: ({ ssh }) => ssh },
       findOwnHosts: (hasNixos) => findOwnHosts(folder, file.value, hasNixos),
     },
     machines,

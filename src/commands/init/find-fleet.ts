@@ -39,6 +39,8 @@ export interface SearchRequest extends NamingRequest {
 export interface SearchResult extends NamedFleet {
   /** Named hosts to which login failed, with the reason. */
   readonly silent: readonly SilentHost[];
+  /** A colleague's workstation, which was not asked. */
+  readonly elsewhere?: string | undefined;
 }
 
 /** Alternative destinations for one host that is not yet known. */
@@ -49,7 +51,7 @@ const AT_ONCE = 16;
 
 /**
  * Queries the named hosts, then the nodes of their clusters. Each host then pings the addresses in its own tables once, and a login is
- * tried on the neighbours that reply. Among their neighbours, only this machine is tried. Last, each subnet pings the others. Nothing else
+ * tried on the neighbours that reply. This machine is none of them, unless hosts route through it. Last, each subnet pings the others. Nothing else
  * is contacted, and no host is queried twice if it can be recognised.
  */
 export async function findFleet(request: SearchRequest): Promise<SearchResult> {
@@ -64,11 +66,7 @@ export async function findFleet(request: SearchRequest): Promise<SearchResult> {
   await search.enter(nodes);
   note(say.pinging(search.machines.length));
   await search.ping(search.machines);
-  const why = await search.askNeighbours(() => true);
-  // This machine may be known only to a router that is itself a neighbour. As a device it would have no routes.
-  const isHere = ({ mac, addresses }: Stranger): boolean =>
-    !why.has(mac) && addresses.some(({ ip }) => logins.isHere(ip));
-  for (const [mac, reason] of await search.askNeighbours(isHere)) why.set(mac, reason);
+  const why = await search.askNeighbours();
   // The next search begins with the hosts that have a login, which this machine need not have.
   const withLogin = search.machines.filter(({ destination }) => destination.ssh !== "");
   const seenNext = new Set(search.strangers(withLogin).map(({ mac }) => mac));
@@ -95,7 +93,7 @@ function isTalos({ addresses }: Stranger, machines: readonly Machine[]): boolean
   );
 }
 
-const EMPTY: FoundFleet = { hosts: [], devices: [], operator: null };
+const EMPTY: FoundFleet = { hosts: [], devices: [] };
 
 function namesOf(
   seeds: readonly SshDestination[],
@@ -158,17 +156,18 @@ class Search {
     return Promise.all(missing.values());
   }
 
-  /** The neighbours of these hosts, excluding the hosts themselves. */
+  /** The neighbours of these hosts, excluding the hosts themselves. The machine of whoever runs `init` is no part of what a team shares. */
   strangers(machines: readonly Machine[] = this.machines): readonly Stranger[] {
-    return findStrangers(machines, this.#answered).filter((one) => !this.#request.isExported(one));
+    const { isExported, logins } = this.#request;
+    const isOwn = ({ addresses, isGateway, isNextHop }: Stranger): boolean =>
+      !isGateway && !isNextHop && addresses.some(({ ip }) => logins.isHere(ip));
+    return findStrangers(machines, this.#answered).filter((one) => !isExported(one) && !isOwn(one));
   }
 
   /** Tries to log in to these neighbours, if allowed, and pings from those that accept. Returns the reason for each failure. */
-  async askNeighbours(isMeant: (one: Stranger) => boolean): Promise<Map<Stranger["mac"], NoSession | null>> {
+  async askNeighbours(): Promise<Map<Stranger["mac"], NoSession | null>> {
     const { logins, note } = this.#request;
-    const asked = this.strangers().filter(
-      (one) => one.mayBeAsked && !isTalos(one, this.machines) && isMeant(one),
-    );
+    const asked = this.strangers().filter((one) => one.mayBeAsked && !isTalos(one, this.machines));
     const like = this.machines[0]?.destination;
     if (asked.length === 0 || like === undefined) return new Map();
     const addresses = asked.map((one) => one.addresses.map(({ ip }) => ip));

@@ -15,6 +15,7 @@ import {
 import {
   err,
   type Failure,
+  type HostId,
   hostId,
   ok,
   type Result,
@@ -22,7 +23,14 @@ import {
   segmentId,
   sha256Of,
 } from "#model/index.js";
-import { FLEET_FILE, newSnapshotFolder, readNamedFile, SHARED_FINDINGS } from "#workspace/index.js";
+import {
+  FLEET_FILE,
+  loadFleet,
+  newSnapshotFolder,
+  readNamedFile,
+  SHARED_FINDINGS,
+  seenFromHere,
+} from "#workspace/index.js";
 import { listPrivateCopies } from "./close-copies.js";
 import { type ComparedCopies, compareCopies } from "./compare-copies.js";
 import { buildIsExported } from "./exported-routers.js";
@@ -36,7 +44,7 @@ import {
 } from "./findings.js";
 import { ignoreSnapshots } from "./ignore-snapshots.js";
 import { inheritHeld } from "./inherit-held.js";
-import { openLogins } from "./logins.js";
+import { HERE, openLogins } from "./logins.js";
 import { say } from "./messages.js";
 import { findOwnHosts } from "./search-files.js";
 import { type FleetFile, type UpdatedFleet, updateFleet } from "./update-fleet.js";
@@ -92,11 +100,13 @@ export async function initFleet(request: InitRequest): Promise<Result<InitResult
   const { remove = [] } = request;
   const unknown = remove.find((name) => !file.known.hosts.some((host) => host.name === name));
   if (unknown !== undefined) return err(say.notInFleet(unknown));
-  const staying = file.known.hosts.filter(({ name }) => !remove.includes(name));
-  const seeds = findSeeds(request.hosts, { ...file.known, hosts: staying });
+  const { here, elsewhere } = findLocalHosts(request);
+  const staying = file.known.hosts.filter(({ name }) => !remove.includes(name) && name !== elsewhere);
+  const seeds = findSeeds(request.hosts, staying, here);
   if (!seeds.ok) return seeds;
   return closeAfter(openLogins(request.reach), async (logins) => {
-    const { note, names, stateFolder } = request;
+    const { note, stateFolder } = request;
+    const names = new Map([...(request.names ?? []), [HERE.ssh, here ?? ""]]);
     const runs = stateFolder === undefined ? [] : listOwnRuns(stateFolder, join(request.folder, FLEET_FILE));
     const isExported = buildIsExported(request.folder, file.known);
     const found = await findFleet({
@@ -112,7 +122,7 @@ export async function initFleet(request: InitRequest): Promise<Result<InitResult
     });
     return found.fleet.hosts.length === 0
       ? err(say.nobodyAnswered(found.silent))
-      : write(request, file, found);
+      : write(request, file, { ...found, elsewhere });
   });
 }
 
@@ -125,15 +135,24 @@ export function openFile(folder: string): Result<FleetFile, Failure> {
   return file.ok ? ok({ ...file.value, text: text.value }) : err(say.badFleetFile(path, file.error));
 }
 
-/** The hosts that the user named, without duplicates, then those already in the fleet file. */
+/** The host of the fleet file that this machine is, and a workstation that it is not. A lab's hosts are all reached by name. */
+function findLocalHosts({ folder, reach }: InitRequest): Record<"here" | "elsewhere", HostId | undefined> {
+  const loaded = reach.kind === "ssh" ? loadFleet(join(folder, FLEET_FILE)) : null;
+  const { hosts = [], thisMachine } = loaded?.ok ? seenFromHere(loaded.value.fleet, reach) : {};
+  return {
+    here: hosts.find(({ id, ssh }) => id === thisMachine && ssh === null)?.id,
+    elsewhere: hosts.find(({ isElsewhere }) => isElsewhere)?.id,
+  };
+}
+
+/** The hosts that the user named, without duplicates, then those already in the fleet file. `here` needs no login. */
 function findSeeds(
   names: readonly string[],
-  known: OpenFleetFile["known"],
+  listed: OpenFleetFile["known"]["hosts"],
+  here: HostId | undefined,
 ): Result<readonly SshDestination[], Failure> {
-  // The operator's own machine is found by its address, without a login.
-  const isHere = (name: string): boolean => name === known.operator;
-  const ofFile = known.hosts.flatMap(({ ssh, name, isDevice }) =>
-    isDevice || (ssh === null && isHere(name)) ? [] : [ssh ?? name],
+  const ofFile = listed.flatMap(({ ssh, name, isDevice }) =>
+    isDevice || name === here ? [] : (ssh ?? name),
   );
   const seeds = new Map<string, SshDestination>();
   for (const name of [...names, ...ofFile]) {
@@ -142,6 +161,7 @@ function findSeeds(
     const key = `${destination.host} ${destination.port}`.toLowerCase();
     if (!seeds.has(key)) seeds.set(key, destination);
   }
+  if (listed.some(({ name }) => name === here)) seeds.set(HERE.host, HERE);
   return seeds.size === 0 ? err(say.noHosts()) : ok([...seeds.values()]);
 }
 
@@ -205,7 +225,13 @@ function updateCopies(
 ): ComparedCopies & Pick<InitFindings, "digests"> {
   const copies = found.fleet.hosts
     .filter(({ id }) => listed.includes(id))
-    .flatMap(({ id, survey }) => [...survey.files].map(([path, text]) => ({ path: copyOf(id, path), text })));
+    .flatMap(({ id, survey }) =>
+      [...survey.files].flatMap(([at, text]) => {
+        const path = copyOf(id, at);
+        // A copy that exists stays, because a commit that deletes it would ask for the host's file to go too.
+        return survey.stock?.get(at) === "unchanged" && !existsSync(join(folder, path)) ? [] : { path, text };
+      }),
+    );
   const comparable = Object.entries(known).filter(([path]) => !summary.keptCopies.includes(path));
   const compared = compareCopies(folder, copies, Object.fromEntries(comparable), removedHosts);
   const digests = Object.fromEntries([
@@ -219,10 +245,15 @@ function updateCopies(
  * The snapshot of the discovered hosts, with the wiring from the updated fleet file. A listed host that did not answer gets a directory
  * that records this. Devices have no state of their own and no port.
  */
-function renderState({ states, silent }: SearchResult, fleetText: string): ReadonlyMap<string, string> {
+function renderState(
+  { states, silent, elsewhere }: SearchResult,
+  fleetText: string,
+): ReadonlyMap<string, string> {
   const opened = openFleetFile(fleetText);
   const known = opened.ok ? opened.value.known : { hosts: [], segments: new Map<string, Segment["ports"]>() };
-  const missing = known.hosts.filter(({ name, isDevice }) => !isDevice && !states.has(hostId(name)));
+  const missing = known.hosts.filter(
+    ({ name, isDevice }) => !isDevice && name !== elsewhere && !states.has(hostId(name)),
+  );
   const segments = [...known.segments].map(
     ([name, ports]): Segment => ({
       id: segmentId(name),

@@ -51,7 +51,7 @@ function labLogins(reach: Reach): InitLogins {
 }
 
 /** This machine, if it accepts no login. It needs no ssh. */
-const HERE: SshDestination = { ssh: "", user: "", host: "this machine", port: "" };
+export const HERE: SshDestination = { ssh: "", user: "", host: "this machine", port: "" };
 
 function sshLogins({ configFile, acceptsNewHostKeys }: Extract<CollectReach, { kind: "ssh" }>): InitLogins {
   const destinations = new Map<HostId, string>();

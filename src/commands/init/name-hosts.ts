@@ -1,4 +1,3 @@
-import { hostname } from "node:os";
 import {
   chooseNames,
   type FoundDevice,
@@ -13,14 +12,13 @@ import {
 } from "#hosts/discover/index.js";
 import type { HostId } from "#model/index.js";
 import type { Ip } from "#model/ip/index.js";
-import { withOperator } from "./find-operator.js";
 import type { InitLogins } from "./logins.js";
 import type { Machine } from "./machine.js";
 import type { OwnHosts } from "./search-files.js";
 
 /** What naming takes from a search. */
 export interface NamingRequest {
-  readonly logins: Pick<InitLogins, "sshOf" | "isHere">;
+  readonly logins: Pick<InitLogins, "sshOf">;
   /** The preferred names of hosts, by SSH destination. */
   readonly names?: ReadonlyMap<string, string> | undefined;
   readonly known: OpenFleetFile["known"];
@@ -75,7 +73,6 @@ export function nameAll(
           ...nodeNameOf(addresses.map(({ ip }) => ip)),
           ...(mac === null ? [] : [leases.get(mac) ?? ""]),
           ...(isGateway ? ["gateway"] : []),
-          ...(addresses.some(({ ip }) => logins.isHere(ip)) ? [hostname()] : []),
         ],
         macs: addresses.flatMap((one) => one.mac ?? mac ?? []),
         ip: addresses[0]?.ip ?? null,
@@ -96,7 +93,7 @@ export function nameAll(
   );
   const devices = strangers.map((one, index): FoundDevice => ({ ...one, id: idAt(hosts.length + index) }));
   return {
-    fleet: withOperator(found, devices, logins.isHere),
+    fleet: { hosts: found, devices },
     states: new Map(hosts.map(({ files }, index) => [idAt(index), files])),
     own,
     renamed,

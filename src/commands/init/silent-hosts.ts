@@ -14,7 +14,7 @@ export interface WithoutSilentHosts {
 
 /** A host of the fleet file does not become a device because only its neighbours see it. */
 export function setSilentHostsAside(
-  { fleet: found, silent: reasons }: SearchResult,
+  { fleet: found, silent: reasons, elsewhere }: SearchResult,
   known: OpenFleetFile["known"],
 ): WithoutSilentHosts {
   const silent = known.hosts.filter(
@@ -22,7 +22,7 @@ export function setSilentHostsAside(
   );
   const devices = found.devices.filter(({ id }) => !silent.some(({ name }) => name === id));
   const told = silent
-    .filter(({ name, ssh }) => ssh !== null || name !== known.operator)
+    .filter(({ name }) => name !== elsewhere)
     .map(({ name, ssh }) => {
       const seen = found.devices.find(({ id }) => id === name)?.addresses ?? [];
       const login = reasons.find((one) => one.name === (ssh ?? name))?.login;

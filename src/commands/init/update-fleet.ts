@@ -104,7 +104,8 @@ export function updateFleet(request: UpdateRequest): Result<UpdatedFleet, Failur
   if (isSpoilt(old.text, text))
     return err(asked.length > 0 ? say.stillNamed(path, problems) : say.wouldSpoil(path, problems));
   const updated = openFleetFile(text);
-  const noted = [...changesOf("removed", removed.names), ...changes, ...changesOf("missing", absent)];
+  const missing = absent.filter((name) => name !== known.operator);
+  const noted = [...changesOf("removed", removed.names), ...changes, ...changesOf("missing", missing)];
   return ok({
     text,
     listed: updated.ok ? updated.value.known.hosts.map(({ name }) => name) : [],

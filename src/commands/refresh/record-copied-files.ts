@@ -7,7 +7,7 @@ import { closeAfter, openReachTo, probeSessions } from "#hosts/collect/index.js"
 import { askHost, inParallel, type SessionOf, TOOL_PATH } from "#hosts/probe/index.js";
 import { groupBy, type HostId, loginsOf, ok, sha256Of, slowDigestOf } from "#model/index.js";
 import { type CommandContext, type HostOptions, orFail, readHostOptions } from "#output/terminal/index.js";
-import { COPIED_FILE, loadFleet, readNamedFile, readSources } from "#workspace/index.js";
+import { COPIED_FILE, loadFleet, readNamedFile, readSources, seenFromHere } from "#workspace/index.js";
 
 const SCRIPT = packagePath("host/read/digests.sh");
 const READING_MS = 30_000;
@@ -32,7 +32,8 @@ export async function recordCopiedFiles(request: RecordRequest, context: Command
   const parsed =
     change === undefined ? null : parseChange(orFail(readNamedFile(change, "change file")), change);
   if (!parsed?.ok) return;
-  const { fleet } = orFail(loadFleet(request.fleet));
+  const way = readHostOptions(request, { ...context, note: () => undefined });
+  const fleet = seenFromHere(orFail(loadFleet(request.fleet)).fleet, way);
   const sources = orFail(readSources(parsed.value, request.fleet));
   const asked = loginsOf(fleet).filter(
     (host) => !existsSync(join(snapshot, "hosts", host, "not-reached.txt")),
@@ -51,14 +52,12 @@ export async function recordCopiedFiles(request: RecordRequest, context: Command
     );
   });
   if (wanted.length === 0) return;
-  const found = await closeAfter(
-    openReachTo(fleet, readHostOptions(request, { ...context, note: () => undefined })),
-    async (reach) =>
-      ok(
-        await inParallel([...groupBy(wanted, ({ host }) => host).values()], 16, (own) =>
-          findCopies(probeSessions(reach), own),
-        ),
+  const found = await closeAfter(openReachTo(fleet, way), async (reach) =>
+    ok(
+      await inParallel([...groupBy(wanted, ({ host }) => host).values()], 16, (own) =>
+        findCopies(probeSessions(reach), own),
       ),
+    ),
   );
   const stored = { schemaVersion: 1, files: orFail(found).flat() };
   writeFile(join(snapshot, COPIED_FILE), `${JSON.stringify(stored, null, 1)}\n`, { isPrivate: true });

@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { DEFAULT_POLICY, type HostsRequest, listOwnRuns, stateFoldersOf } from "#apply/prepare/index.js";
+import { listOwnRuns, reachFleet } from "#apply/prepare/index.js";
 import { readCollected } from "#hosts/collect/index.js";
 import { copyOf, isNode } from "#hosts/discover/index.js";
 import { type Fleet, type HostId, loginsOf } from "#model/index.js";
@@ -23,6 +23,7 @@ import {
   loadFleet,
   MEASURED_FILE,
   renderAppliedFiles,
+  seenFromHere,
 } from "#workspace/index.js";
 import { findFreeSnapshotFolder } from "../checkout/refresh-snapshot.js";
 import { findUnlisted, keepCopied, type SurveyedCopies } from "../checkout/surveyed-copies.js";
@@ -53,13 +54,14 @@ export async function refresh(options: RefreshOptions, context: CommandContext):
   const { fleet: fleetFile } = options;
   const folder = dirname(fleetFile);
   const state = stateFolder(options);
+  const reach = readReach(options) ?? { kind: "ssh", configFile: null };
   const loaded = orFail(loadFleet(fleetFile)).fleet;
-  const isCopy = options.sync !== true && (await isReplica(reachOf(loaded, options), loaded, fleetFile));
+  const isCopy = options.sync !== true && (await isReplica({ reach }, loaded, fleetFile));
   const isWorking = !isCopy && basename(fleetFile) === FLEET_FILE;
   const mayWrite = isWorking && options.followsHosts;
   if (mayWrite) await syncEarlierRuns(options, context);
   // A sync may have given hosts new SSH destinations.
-  const { fleet } = orFail(loadFleet(fleetFile));
+  const fleet = seenFromHere(orFail(loadFleet(fleetFile)).fleet, reach);
   const known = (isWorking && findKnownFindings(folder)?.digests) || {};
   const copied = findOwners(fleet, Object.keys(known));
   const inherited = inheritApplied(fleetFile);
@@ -70,7 +72,14 @@ export async function refresh(options: RefreshOptions, context: CommandContext):
   context.note(say.reading(loginsOf(fleet).length));
   const free = await findFreeSnapshotFolder(fleetFile);
   const reading = orFail(
-    await readHosts({ fleet, hosts: reachOf(fleet, options), copied, files, stateFolder: state, runs }),
+    await readHosts({
+      fleet,
+      hosts: reachFleet(fleet, reach, null),
+      copied,
+      files,
+      stateFolder: state,
+      runs,
+    }),
   );
   if (mayWrite) refuseUnlisted({ folder, surveys: keepCopied(reading.surveys, fleet), known });
   // No other command must take the state of a lab for that of the real hosts.
@@ -97,17 +106,6 @@ function measure(directory: string, options: RefreshOptions, context: CommandCon
 
 function findOwners(fleet: Fleet, copies: readonly string[]): readonly HostId[] {
   return loginsOf(fleet).filter((host) => copies.some((path) => path.startsWith(copyOf(host, "/"))));
-}
-
-function reachOf({ hosts, operator }: Fleet, options: ReachOptions): HostsRequest {
-  return {
-    reach: readReach(options) ?? { kind: "ssh", configFile: null },
-    destinations: new Map(hosts.flatMap(({ id, ssh }) => (ssh === null ? [] : [[id, ssh] as const]))),
-    thisMachine: operator,
-    addressesOf: () => [],
-    requestTimeoutMs: DEFAULT_POLICY.requestTimeoutMs,
-    stateFolders: stateFoldersOf(hosts.map(({ id, os }) => ({ name: id, os }))),
-  };
 }
 
 async function syncEarlierRuns(options: RefreshOptions, context: CommandContext): Promise<void> {

@@ -3,7 +3,7 @@ import { DEFAULT_POLICY, type NamedReach, readHostProgram, stateFoldersOf } from
 import { closeAfter, openReachTo } from "#hosts/collect/index.js";
 import { inParallel } from "#hosts/probe/index.js";
 import { type Failure, type HostId, loginsOf, ok, type Result, STATE_FOLDER } from "#model/index.js";
-import { loadFleet } from "#workspace/index.js";
+import { loadFleet, seenFromHere } from "#workspace/index.js";
 
 /** What `uninstall` is asked to do. */
 export interface UninstallRequest {
@@ -42,8 +42,8 @@ export async function uninstall(
 ): Promise<Result<readonly UninstalledHost[] | null, Failure>> {
   const loaded = loadFleet(request.fleetPath);
   if (!loaded.ok) return loaded;
-  const { fleet } = loaded.value;
   const { reach: way } = request;
+  const fleet = seenFromHere(loaded.value.fleet, way);
   const folders = stateFoldersOf(fleet.hosts.map(({ id, os }) => ({ name: id, os })));
   const hostProgram = { ...readHostProgram(), folderOf: (host: HostId) => folders.get(host) ?? STATE_FOLDER };
   const { requestTimeoutMs } = DEFAULT_POLICY;

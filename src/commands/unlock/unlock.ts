@@ -5,7 +5,6 @@ import {
   DEFAULT_POLICY,
   fetchRun,
   hostsOfRun,
-  listAskable,
   type NamedReach,
   openFileJournals,
   openHosts,
@@ -31,7 +30,7 @@ import {
   type Result,
   STATE_FOLDER,
 } from "#model/index.js";
-import { loadFleet } from "#workspace/index.js";
+import { loadFleet, seenFromHere } from "#workspace/index.js";
 
 /** What `unlock` is asked to do. */
 export interface UnlockRequest extends RunSelection {
@@ -80,7 +79,7 @@ async function unlockRecorded(run: RecordedRun, request: UnlockRequest): Promise
   const { admit, ...unguarded } = reached.value.request;
   const { fleet } = reached.value;
   const hosts = run.program.hosts.filter(
-    (host) => !admit || !fleet || listAskable(fleet, unguarded.reach).includes(host),
+    (host) => host !== unguarded.elsewhere && (!admit || !fleet || loginsOf(fleet).includes(host)),
   );
   return closeAfter(openHosts(unguarded), async ({ reach, hostProgram }) => {
     const result = await unlockHosts(request.run, { hosts, reach, hostProgram });
@@ -138,10 +137,10 @@ async function unlockFleet(request: UnlockRequest, noJournal: Failure): Promise<
     return err({ ...noJournal, hint: "To unlock its hosts anyway, pass `--fleet FILE`." });
   const loaded = loadFleet(file);
   if (!loaded.ok) return loaded;
-  const { fleet } = loaded.value;
+  const way = request.reach ?? request.reachOfFleet();
+  const fleet = seenFromHere(loaded.value.fleet, way);
   const folders = stateFoldersOf(fleet.hosts.map(({ id, os }) => ({ name: id, os })));
   const hostProgram = { ...readHostProgram(), folderOf: (host: HostId) => folders.get(host) ?? STATE_FOLDER };
-  const way = request.reach ?? request.reachOfFleet();
   const opened = openReachTo(fleet, way.kind === "lab" ? way : { ...way, acceptsNewHostKeys: false });
   return closeAfter(opened, (reach) =>
     unlockHosts(request.run, { hosts: loginsOf(fleet), reach, hostProgram }),

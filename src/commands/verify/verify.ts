@@ -30,7 +30,7 @@ import {
   withDuplicatesLost,
 } from "#monitor/verify/index.js";
 import { type Network, nodeAddressesIn } from "#simulate/boot/index.js";
-import { type NetworkSource, openWholeNetwork } from "#workspace/index.js";
+import { type NetworkSource, openWholeNetwork, seenFromHere } from "#workspace/index.js";
 import { findHost } from "../trace/find-host.js";
 
 /** Which pairs are measured, and how. */
@@ -63,14 +63,16 @@ export interface VerifyResult extends Verification {
  * session per host and closes it afterwards.
  */
 export async function verify(request: VerifyRequest): Promise<Result<VerifyResult, Failure>> {
-  const network = openWholeNetwork(request.source);
-  if (!network.ok) return network;
-  const scope = scopeOf(network.value, request);
+  const opened = openWholeNetwork(request.source);
+  if (!opened.ok) return opened;
+  const fleet = opened.value.fleet && seenFromHere(opened.value.fleet, request.reach);
+  const network = { ...opened.value, fleet };
+  const scope = scopeOf(network, request);
   if (!scope.ok) return scope;
-  return closeAfter(openReachTo(reachedHosts(network.value), request.reach), async (reach) => {
+  return closeAfter(openReachTo(fleet ?? byNames(network), request.reach), async (reach) => {
     const sessionOf = rememberRefusals(probeSessions(reach));
     const { snapshot, ...found } = await readComponents(sessionOf, scope.value);
-    const result = await verifyNetwork({ ...network.value, snapshot }, { ...request, sessionOf });
+    const result = await verifyNetwork({ ...network, snapshot }, { ...request, sessionOf });
     if (!result.ok) return result;
     return ok({ ...result.value, ...found, ...(await queryDns(sessionOf, result.value)) });
   });
@@ -191,6 +193,6 @@ function scopeOf(network: Network, { hosts: names, ...ways }: VerifyPart): Resul
 }
 
 /** Without a fleet file a host is reached by its name. */
-function reachedHosts({ fleet, snapshot }: Network): ReachedHosts {
-  return fleet ?? { operator: null, hosts: [...snapshot.hosts.keys()].map((id) => ({ id, ssh: null })) };
+function byNames({ snapshot }: Network): ReachedHosts {
+  return { thisMachine: null, hosts: [...snapshot.hosts.keys()].map((id) => ({ id, ssh: null })) };
 }

@@ -1,8 +1,8 @@
 import { type CollectReach, collectSnapshot, openReachTo } from "#hosts/collect/index.js";
 import { askHost, measurePairs } from "#hosts/probe/index.js";
-import { err, type Failure, type Fleet, ok, type Result, roleOf } from "#model/index.js";
+import { err, type Failure, ok, type Result, roleOf } from "#model/index.js";
 import { hostsOfShard, type Shard } from "#monitor/watch/index.js";
-import { type FleetSource, loadFleet } from "#workspace/index.js";
+import { type FleetFromHere, type FleetSource, loadFleet, seenFromHere } from "#workspace/index.js";
 import { attemptWatch } from "./attempt-watch.js";
 import { say } from "./messages.js";
 import type { WatchClock, WatchedFleet } from "./ports.js";
@@ -16,10 +16,14 @@ const USUAL_HOSTS = 250;
 const MOST_HOSTS = 320;
 const SCAN_MS = 15_000;
 
-function loadWatchedFleet(file: string, shard: Shard | undefined): Result<Fleet, Failure> {
+function loadWatchedFleet(
+  file: string,
+  reach: CollectReach,
+  shard: Shard | undefined,
+): Result<FleetFromHere, Failure> {
   const loaded = loadFleet(file);
   if (!loaded.ok) return loaded;
-  const { fleet } = loaded.value;
+  const fleet = seenFromHere(loaded.value.fleet, reach);
   const { own, total } = hostsOfShard(fleet, shard);
   const shards = Math.max(Math.ceil(total / USUAL_HOSTS), (shard?.count ?? 1) + 1);
   return own.size > MOST_HOSTS ? err(say.tooManyHosts(own.size, MOST_HOSTS, shards)) : ok(fleet);
@@ -32,14 +36,14 @@ export function openFleet(
   clock: WatchClock,
   shard?: Shard,
 ): Result<WatchedFleet, Failure> {
-  const loaded = loadWatchedFleet(source.file, shard);
+  const loaded = loadWatchedFleet(source.file, reach, shard);
   if (!loaded.ok) return loaded;
   let fleet = loaded.value;
   let reader = new ScanReader(fleet.clusters);
   const first = openReachTo(fleet, reach);
   if (!first.ok) return first;
-  const newest = (): Fleet => {
-    const again = loadWatchedFleet(source.file, shard);
+  const newest = (): FleetFromHere => {
+    const again = loadWatchedFleet(source.file, reach, shard);
     return again.ok ? again.value : fleet;
   };
   const sessions = new Sessions({ first: first.value, reach, hosts: newest, clock });

@@ -1,6 +1,7 @@
 import type { Edit, EditRefusal } from "#formats/editing/index.js";
 import { parseSysctlStatements, sysctlOperation } from "#formats/sysctl/index.js";
 import type { ResolverFiles } from "#formats/systemd/index.js";
+import { STOCK_UFW_SYSCTLS } from "#formats/ufw/index.js";
 import {
   type ConfigurationTree,
   err,
@@ -144,10 +145,11 @@ function refuseSysctls({ host, sysctls }: HostAim, tree: ConfigurationTree): Edi
   const etc = etcOf(host);
   if (etc === null || !/^ENABLED=.*yes/im.test(tree.read(`${etc}/ufw/ufw.conf`) ?? "")) return null;
   const path = `${etc}/ufw/sysctl.conf`;
-  const line = parseSysctlStatements(tree.read(path) ?? "", path).find(
+  const copy = tree.read(path);
+  const line = parseSysctlStatements(copy ?? STOCK_UFW_SYSCTLS, path).find(
     ({ key, value }) => (sysctls.get(key) ?? value) !== value,
   );
-  return line === undefined ? null : say.setByUfw(line.key, line.source);
+  return line === undefined ? null : say.setByUfw(line.key, copy === null ? null : line.source);
 }
 
 /** All hosts are read again, since one that asked for nothing may share an edited file. */

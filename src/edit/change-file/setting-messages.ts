@@ -50,8 +50,8 @@ export const say = {
     hint: BY_HAND,
     source,
   }),
-  setByUfw: (key: string, source: Source): EditRefusal => ({
-    message: `Cannot set \`${key}\` automatically: ufw sets another value at each start.`,
+  setByUfw: (key: string, source: Source | null): EditRefusal => ({
+    message: `Cannot set \`${key}\` automatically: ufw sets another value at each start, from /etc/ufw/sysctl.conf.`,
     hint: BY_HAND,
     source,
   }),

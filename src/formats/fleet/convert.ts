@@ -50,7 +50,9 @@ export function convertFleet(
   const segments = convertEach(document.segments, (name, segment) => convertSegment(name, segment, tree));
   const fleet: Fleet = {
     name: document.name,
-    hosts: withHostFacts(hosts, segments, document),
+    hosts: withHostFacts(hosts, segments, document).map((host) =>
+      host.id === document.operator && isPersonal(host, clusters) ? { ...host, isWorkstation: true } : host,
+    ),
     segments,
     clusters,
     zones: convertEach(document.zones, (name, zone) => convertZone(name, zone, tree)),
@@ -71,6 +73,10 @@ export function convertFleet(
     ...findContradictions(fleet.invariants),
   );
   return { fleet, issues };
+}
+
+function isPersonal({ id, ssh, role }: FleetHost, clusters: readonly Cluster[]): boolean {
+  return ssh === null && role === "other" && clusters.every((cluster) => roleOf(cluster, id) === null);
 }
 
 function convertEach<Entry, Value extends { readonly source: Source }>(

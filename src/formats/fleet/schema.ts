@@ -118,7 +118,7 @@ const host = z.strictObject({
     "Its operating system, whose defaults apply where the files are silent.",
     "`other`",
   ),
-  ssh: optional(ssh, "Its SSH destination.", "the host's name, or this machine for the `operator`"),
+  ssh: optional(ssh, "Its SSH destination.", "the host's name; none is needed for this machine"),
   console: optional(
     line,
     "How to reach it without its network, such as its place or the address of its BMC.",
@@ -235,7 +235,10 @@ export const fleetSchema = z
     $schema: optional(z.string(), "The path of the JSON Schema, for editors. Pointsman ignores it."),
     version: z.literal(1).describe("The version of this format."),
     name: name.describe("The name of the fleet, under which its runs are kept."),
-    operator: optional(hostName, "The host that you work from."),
+    operator: optional(
+      hostName,
+      "A host that people work from. Every plan keeps its SSH to the other hosts.",
+    ),
     hosts: z.record(name, host).describe("Every machine that takes part, by a name of your choice."),
     segments: optional(z.record(name, segment), "The cabling. Each segment is one broadcast domain."),
     clusters: optional(z.record(name, cluster), "The Kubernetes clusters."),

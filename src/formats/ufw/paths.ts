@@ -12,3 +12,15 @@ export function findUfwPaths(
   const etc = folders.find((folder) => tree.read(`${folder}ufw/ufw.conf`) !== null) ?? folders[0];
   return new Map(FILES.map((name) => [`/etc/${name}`, `${etc}${name}`]));
 }
+
+/** The settings of the sysctl.conf that ufw installs. */
+export const STOCK_UFW_SYSCTLS = `net/ipv4/conf/all/accept_redirects=0
+net/ipv4/conf/default/accept_redirects=0
+net/ipv6/conf/all/accept_redirects=0
+net/ipv6/conf/default/accept_redirects=0
+net/ipv4/icmp_echo_ignore_broadcasts=1
+net/ipv4/icmp_ignore_bogus_error_responses=1
+net/ipv4/icmp_echo_ignore_all=0
+net/ipv4/conf/all/log_martians=0
+net/ipv4/conf/default/log_martians=0
+`;

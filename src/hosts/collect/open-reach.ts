@@ -1,7 +1,7 @@
 import { LabError, labReach } from "#hosts/lab/index.js";
 import type { SessionOf } from "#hosts/probe/index.js";
 import { type DetourOptions, openSshReach, type Reach } from "#hosts/transport/index.js";
-import { err, type Failure, type Fleet, type FleetHost, failure, ok, type Result } from "#model/index.js";
+import { err, type Failure, type FleetHost, failure, type HostId, ok, type Result } from "#model/index.js";
 import { reachFromHere } from "./reach-from-here.js";
 
 /** How to connect to the hosts whose state is collected. */
@@ -16,7 +16,8 @@ export type CollectReach =
   | { readonly kind: "lab"; readonly name: string };
 
 /** The part of a fleet that describes how to connect to its hosts. */
-export interface ReachedHosts extends Pick<Fleet, "operator"> {
+export interface ReachedHosts {
+  readonly thisMachine: HostId | null;
   readonly hosts: readonly Pick<FleetHost, "id" | "ssh">[];
 }
 
@@ -60,7 +61,7 @@ export function openReachTo(
         detours,
       });
       const here = fleet.hosts.find(
-        ({ id, ssh: destination }) => id === fleet.operator && destination === null,
+        ({ id, ssh: destination }) => id === fleet.thisMachine && destination === null,
       );
       return ok(reachFromHere(ssh, here?.id ?? null));
     }

@@ -58,7 +58,8 @@ export function describeFleet(found: FoundFleet, known: KnownFleet, name: string
     tree: compact({
       version: 1,
       name,
-      operator: found.operator ?? undefined,
+      // Release 0.4.0 wrote this key, and a merge would remove what is no longer found.
+      operator: known.operator ?? undefined,
       hosts: Object.fromEntries([
         ...hosts,
         ...found.devices.map((one) => {
@@ -70,7 +71,7 @@ export function describeFleet(found: FoundFleet, known: KnownFleet, name: string
       clusters: unlessEmpty(mapTrees(named, describeCluster)),
     }),
     comments: [
-      ...found.hosts.flatMap((host) => notesOfHost(host, missed, found.operator)),
+      ...found.hosts.flatMap((host) => notesOfHost(host, missed, known.operator)),
       ...found.devices.map((one) => ({ path: ["hosts", one.id], text: noteOfDevice(one) })),
       ...(wiring.notes.length > 0 ? [{ path: ["segments"], text: wiring.notes.join("\n") }] : []),
       ...[...named].flatMap(([key, cluster]) => notesOfCluster(key, cluster)),
@@ -148,7 +149,7 @@ function sysctlsOf({ state, survey }: FoundHost, stopped: string | null): TreeMa
 function notesOfHost(
   host: FoundHost,
   missed: readonly MissedNode[],
-  operator: HostId | null,
+  operator: string | null,
 ): readonly TreeComment[] {
   const { id, survey, state, ownFiles } = host;
   const notes = isOnlyRead(host, operator)
@@ -166,13 +167,13 @@ function notesOfHost(
 }
 
 /** Whether a host is the operator's own machine, runs no node, and has no config files that this user can read. */
-export function isOnlyRead(host: FoundHost, operator: HostId | null): boolean {
+export function isOnlyRead(host: FoundHost, operator: string | null): boolean {
   const { id, ssh, survey } = host;
   return id === operator && ssh === null && survey.enabled.size + configurationOf(host).length === 0;
 }
 
 const ONLY_READ =
-  "This machine. Plans protect its connections and do not change it, so it needs no config files.";
+  "A workstation. Plans protect its connections and do not change it, so it needs no config files.";
 
 function whyIdle({ isUp, hasCarrier }: Link): string {
   return isUp && !hasCarrier ? "No carrier" : `${isUp ? "Unused" : "Down"}, so the cabling is unknown`;

@@ -413,7 +413,7 @@ describe("The meaning of a host's files", () => {
 
   function described(survey: string): unknown {
     const hosts = found({ a: { links: { eno1: {}, eno2: {} }, survey } });
-    const { tree } = describeFleet({ hosts, devices: [], operator: null }, readKnownFleet({}), "home");
+    const { tree } = describeFleet({ hosts, devices: [] }, readKnownFleet({}), "home");
     const { macs, drivers, versions } = Reflect.get(Object(tree["hosts"]), "a");
     return { ports: Object.keys(macs), drivers, versions };
   }

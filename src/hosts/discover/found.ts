@@ -59,6 +59,4 @@ export interface FoundRoute {
 export interface FoundFleet {
   readonly hosts: readonly FoundHost[];
   readonly devices: readonly FoundDevice[];
-  /** The host from which discovery ran; null if outside the fleet. */
-  readonly operator: HostId | null;
 }

@@ -6,6 +6,7 @@ import { configurationOf, formatsOf, isOnlyRead } from "./describe-fleet.js";
 import { type FoundCluster, findClusters, isNode } from "./find-clusters.js";
 import { type DescribedFleet, mapOf } from "./fleet-file/described.js";
 import type { KnownFleet } from "./fleet-file/known-fleet.js";
+import { readKnownFleet } from "./fleet-file/known-fleet.js";
 import type { FleetChange } from "./fleet-file/merge-fleet-file.js";
 import type { FoundDevice, FoundFleet, FoundHost, SilentHost } from "./found.js";
 import { findMissedNodes } from "./missed-nodes.js";
@@ -48,7 +49,8 @@ export function renderSummary(summary: Summary): string {
   const isSame = !isFirst && changes.length + copies.length + states.length === 0;
   const guesses = described.comments.length;
   const clusters = findClusters(found, known);
-  const managed = found.hosts.filter((host) => !isOnlyRead(host, found.operator));
+  const { operator } = readKnownFleet(described.tree);
+  const managed = found.hosts.filter((host) => !isOnlyRead(host, operator));
   const lines = [
     `Found ${plural(found.hosts.length, "host")}${found.devices.length === 0 ? "" : ` and ${plural(found.devices.length, "device")} without a login`}.`,
     ...table([

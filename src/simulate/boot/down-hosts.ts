@@ -16,14 +16,14 @@ import { deriveSnapshot } from "./snapshot.js";
 import { fleetWithout, snapshotWithout } from "./without-hosts.js";
 
 /**
- * The hosts that have a login but no state in a snapshot. The operator's machine is never among them, nor is a host without config
- * files that the fleet file describes or that routes: there would be no telling what depends on it.
+ * The hosts that have a login but no state in a snapshot. An `operator` whose files give it an address is never among them, since plans
+ * protect it. Nor is a host without config files that the fleet file describes or that routes: there would be no telling what depends on it.
  */
 export function findDownHosts({ fleet, snapshot }: Network, collected: Snapshot): readonly HostId[] {
   const hasAddress = (state: Snapshot, id: HostId): boolean =>
     configuredAddresses(state.hosts.get(id) ?? { addresses: [] }).some(({ scope }) => scope !== "host");
   const mayBeDown = (host: FleetHost): boolean => {
-    if (hasNoLogin(host) || host.id === fleet?.operator) return false;
+    if (hasNoLogin(host) || (host.id === fleet?.operator && hasAddress(snapshot, host.id))) return false;
     return host.configuration.length > 0 || (host.role !== "router" && !hasAddress(snapshot, host.id));
   };
   const isRead = (id: HostId): boolean => (collected.hosts.get(id)?.addresses.length ?? 0) > 0;

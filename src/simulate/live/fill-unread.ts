@@ -19,7 +19,7 @@ import type { JoinedState } from "./join-state.js";
 
 /**
  * Fills in unread hosts from the fleet. A host that the fleet file describes directly, without files or through an export, is taken as
- * described. For others the files are only a hint: a host exists and may answer for these addresses, and flows that reach it stay
+ * described. So is a colleague's workstation. For others the files are only a hint: a host exists and may answer for these addresses, and flows that reach it stay
  * `unknown`. A MAC address is taken from other hosts' neighbour caches only if nothing contradicts it, because a wrong entry may be why
  * the host was not reached.
  */
@@ -36,7 +36,9 @@ export function fillUnread({ snapshot, issues }: JoinedState, fleet: Fleet, boot
   const withoutFiles = new Set(
     fleet.hosts.flatMap(({ id, configuration }) => (configuration.length === 0 ? [id] : [])),
   );
-  const withoutLogin = new Set(fleet.hosts.filter(hasNoLogin).map(({ id }) => id));
+  const withoutLogin = new Set(
+    fleet.hosts.filter((host) => hasNoLogin(host) || host.isWorkstation).map(({ id }) => id),
+  );
   const hosts = new Map(snapshot.hosts);
   const described = new Set<HostId>();
   for (const host of unread) {

@@ -30,6 +30,8 @@ export interface OpenedHosts {
   readonly lostLogins?: () => LoginErrors;
   /** From now on, sessions to these hosts fail at once, as their last login did. */
   readonly leaveOut?: (hosts: readonly HostId[]) => void;
+  /** The host that this program runs on, if any. */
+  readonly thisMachine?: HostId | null;
   /** Whether an ARP entry of a host was pinned to reach another. */
   readonly hasPinned?: ((host: HostId, address: string) => boolean) | undefined;
   /** Missing if the hosts are not reached by SSH. */

@@ -49,6 +49,8 @@ import { chooseBoots } from "./trial-boots.js";
 export interface BuildRequest extends WriteRequest {
   readonly runId: string;
   readonly fleet: Fleet | null;
+  /** The host that runs Pointsman, and is therefore not rebooted. Missing: none. */
+  readonly thisMachine?: HostId | null;
   /** The run saves no snapshot of etcd. */
   readonly skipsSnapshot?: boolean;
 }
@@ -75,7 +77,8 @@ export function buildRunProgram(ready: ReadyPlan, request: BuildRequest): Result
   const changed = phases.value.flatMap(({ steps }) => steps.map(({ host }) => host));
   const services = servicesToStop(strategy, request.fleet, stopsFor(strategy, ready.steps.flat(), changed));
   if (!services.ok) return services;
-  const boots = chooseBoots({ ready, fleet: request.fleet, phases: all, pairs, policy: policy.value });
+  const { fleet, thisMachine = null } = request;
+  const boots = chooseBoots({ ready, fleet, thisMachine, phases: all, pairs, policy: policy.value });
   if (!boots.ok) return boots;
   const program = {
     runId: request.runId,

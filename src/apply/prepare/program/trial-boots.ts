@@ -31,6 +31,7 @@ import type { ReadyPlan } from "./ready-plan.js";
 export interface BootedRun {
   readonly ready: ReadyPlan;
   readonly fleet: Fleet | null;
+  readonly thisMachine: HostId | null;
   readonly phases: readonly RunPhase[];
   readonly pairs: readonly GatePair[];
   readonly policy: RunPolicy;
@@ -41,14 +42,13 @@ export interface BootedRun {
  * left out. Refuses if one could not fall back to its old files while the others keep their new ones.
  */
 export function chooseBoots(run: BootedRun): Result<Pick<RunProgram, "boots">, Failure> {
-  const { ready, fleet, phases, policy } = run;
-  const operator = fleet?.operator ?? ready.plan.operator;
+  const { ready, thisMachine, phases, policy } = run;
   const renaming = [...new Set(listRenames(ready.plan).map(({ host }) => hostId(host)))];
-  const unbooted = renaming.filter((host) => policy.reboots === undefined || host === operator);
+  const unbooted = renaming.filter((host) => policy.reboots === undefined || host === thisMachine);
   if (unbooted.length > 0) return err(say.needsReboot(unbooted, policy.reboots !== undefined));
   if (policy.reboots === undefined || phases.length === 0) return ok({});
   const written = stepsOf(phases).filter((step) => filesOf(step).length > 0 || isOfNixos(step));
-  const hosts = [...new Set(written.map(({ host }) => host))].filter((host) => host !== operator);
+  const hosts = [...new Set(written.map(({ host }) => host))].filter((host) => host !== thisMachine);
   if (hosts.length === 0) return err(say.nothingToReboot(written.length > 0));
   const kinds = grouped(hosts, (host) =>
     policy.reboots === "all" || renaming.includes(host) ? host : kindOf(run, host),

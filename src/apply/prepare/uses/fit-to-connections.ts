@@ -1,4 +1,4 @@
-import { distinctBy, grouped, holdsIp, hostId, type Snapshot } from "#model/index.js";
+import { distinctBy, grouped, type HostId, holdsIp, hostId, type Snapshot } from "#model/index.js";
 import { findUnlistedConnections, NOT_READ } from "#model/inputs/index.js";
 import { formatIp, parseIp } from "#model/ip/index.js";
 import { fewQuoted } from "#model/text/index.js";
@@ -20,6 +20,8 @@ interface LiveReading {
   readonly live: Snapshot;
   readonly traffic: LiveTraffic;
   readonly accepted: readonly string[];
+  /** The host that this program runs on, if any. */
+  readonly thisMachine?: HostId | null | undefined;
 }
 
 /** A plan whose gates watch the peers in use now, with the findings for the pre-flight check. */
@@ -34,7 +36,8 @@ const CUT_HINTS = {
 } as const;
 
 /** Compares a plan with the connections that the hosts have now. Some may have been opened while it waited for approval. */
-export function fitToConnections(ready: ReadyPlan, { live, traffic, accepted }: LiveReading): FittedPlan {
+export function fitToConnections(ready: ReadyPlan, reading: LiveReading): FittedPlan {
+  const { live, traffic, accepted, thisMachine } = reading;
   const uses = listLiveUses(ready, live, traffic);
   const clients = ready.plan.guarded === undefined ? [] : listLiveClients(ready.plan, live, traffic);
   const judged = [...findCutConnections(ready, uses, "plan"), ...findBlindLogins(ready, live, clients)];
@@ -46,7 +49,7 @@ export function fitToConnections(ready: ReadyPlan, { live, traffic, accepted }: 
   );
   const findings = [
     ...judged,
-    ...findHangingSessions(ready, uses),
+    ...findHangingSessions(ready, uses, thisMachine),
     ...untested.map((name) => ({
       ...warning(`The gates do not test the peer of \`--accept ${name}\`.`, ""),
       waiver: name,
@@ -87,11 +90,12 @@ export function findUnlisted(
 
 /** Under sudo, the operator's session is one of those that this machine has. */
 function findHangingSessions(
-  { plan, ends }: ReadyPlan,
+  { ends }: ReadyPlan,
   uses: readonly FlowUse[],
+  thisMachine: LiveReading["thisMachine"],
 ): readonly PreflightFinding[] {
   const removed = uses.flatMap(({ host, to, wayIn }) => {
-    const isOwn = wayIn === "session" || (wayIn === "recorded" && host === plan.operator);
+    const isOwn = wayIn === "session" || (wayIn === "recorded" && host === thisMachine);
     const later = isOwn && host !== null ? ends.after.hosts.get(host) : undefined;
     return later && to.kind === "address" && !holdsIp(later, to.ip) ? formatIp(to.ip) : [];
   });

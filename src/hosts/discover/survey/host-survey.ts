@@ -1,5 +1,6 @@
 import type { HostFacts } from "#model/index.js";
 import type { Ip, Mac, Prefix } from "#model/ip/index.js";
+import type { StockState } from "./stock-files.js";
 
 /** What a host reported about itself, apart from its kernel state. */
 export interface HostSurvey {
@@ -31,6 +32,8 @@ export interface HostSurvey {
   readonly files: ReadonlyMap<string, string>;
   /** Those of them that not every user may read; missing if there are none. */
   readonly privateFiles?: readonly string[];
+  /** Those of them that a package has brought, and that need no copy until they change; missing if there are none. */
+  readonly stock?: ReadonlyMap<string, StockState>;
   /** Where /etc/nixos/flake.nix leads, if it is a link. `files` has that flake below /etc/nixos all the same. */
   readonly linkedFlake?: string;
   /** Files and directories that exist but could not be copied. */

@@ -2,6 +2,7 @@ import { maskAsConfig, maskSecrets } from "#formats/secrets/index.js";
 import { PROGRAMS } from "#model/index.js";
 import { type Prefix, parseIPv4, parseIp, parseIpPrefix, parseMac } from "#model/ip/index.js";
 import type { HostSurvey, KubernetesNode, KubernetesSurvey, SurveyedLease } from "./host-survey.js";
+import { findStockFiles } from "./stock-files.js";
 
 interface Part {
   readonly key: string;
@@ -30,6 +31,7 @@ export function parseSurvey(stdout: string): HostSurvey | null {
     ),
   );
   const privateFiles = all("private").filter((path) => files.has(path));
+  const stock = findStockFiles(files, all("md5"), all("conffile"));
   const linkedFlake = all("flake").find(isPlainPath);
   return {
     hostname: all("hostname")[0] ?? "",
@@ -48,6 +50,7 @@ export function parseSurvey(stdout: string): HostSurvey | null {
     ifupdown: all("ifupdown").filter((name) => name !== "lo"),
     hasIfupdown2: parts.some(({ key }) => key === "ifupdown2"),
     files,
+    ...(stock.size > 0 && { stock }),
     ...(privateFiles.length > 0 && { privateFiles }),
     ...(linkedFlake !== undefined && { linkedFlake }),
     unread: unread.filter((path) => !uncopied.includes(path)),

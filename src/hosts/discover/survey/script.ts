@@ -51,6 +51,7 @@ const SERVER_FILES = [
  * - Network files without a reader are copied only while their program uses them, since a copy makes its host unknown.
  * - firewalld's files are copied only while it runs, since a copy says that it does. So are the stock zones that settings name.
  * - So are those of other firewalls, and of DHCP and DNS servers. `fstab` is copied if it mounts from a name.
+ * - Sums tell which files of ufw and sysctl are as their packages brought them; see `findStockFiles`.
  * - ifupdown records active links in `/run/network/ifstate`, ifupdown2 in `ifstatenew`.
  * - Excerpts get a path of their own, so that no plan takes one for the host's file.
  * - Other distributions set their networks in control plane flags: static pods, or the MicroK8s argument files.
@@ -121,6 +122,8 @@ for folder in /etc/sysconfig/network-scripts /etc/sysconfig/network; do
 done
 copy /etc/config/network /etc/config/dhcp /etc/config/firewall /etc/config/wireless /etc/nftables.d/*.nft
 if [ -r /etc/ufw/user.rules ] || grep -qsi '^ENABLED=.*yes' /etc/ufw/ufw.conf; then copy /etc/default/ufw /etc/ufw/*.conf /etc/ufw/*.rules; fi
+md5sum /etc/default/ufw /etc/ufw/*.* /usr/share/ufw/*.conf /usr/share/ufw/*.rules /etc/sysctl.conf /etc/sysctl.d/*.conf 2>/dev/null | sed 's/^/md5 /'
+dpkg-query -W -f '\${Conffiles}\\n' 2>/dev/null | grep -E '^ /etc/(default/ufw|ufw/|sysctl)' | sed 's/^/conffile/'
 if [ ! -e /etc/NIXOS ] && [ "$(systemctl is-active firewalld 2>/dev/null)" = active ]; then
   ls /etc/firewalld/. >/dev/null 2>&1 || fact unreadable /etc/firewalld
   copy /etc/firewalld/firewalld.conf /etc/firewalld/direct.xml

@@ -25,6 +25,8 @@ export interface PreflightContext {
   readonly sessionOf: SessionOf;
   /** Missing if the hosts are not reached by SSH. */
   readonly proxyOf?: SshReach["proxyOf"] | undefined;
+  /** The host that this program runs on, if any. */
+  readonly thisMachine?: HostId | null | undefined;
   /** The host program's `status`, after installing it if necessary; the error explains why there is none. */
   readonly statusOf: (host: HostId) => Promise<Result<HostStatus, string>>;
   readonly measure: MeasureCells;

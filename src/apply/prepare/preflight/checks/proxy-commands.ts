@@ -14,7 +14,7 @@ export async function findLostProxies(
   context: PreflightContext,
   going: ReadonlyMap<string, HostId>,
 ): Promise<readonly PreflightFinding[]> {
-  const { proxyOf, program, fleet } = context;
+  const { proxyOf, program, thisMachine } = context;
   if (proxyOf === undefined || going.size === 0) return [];
   const found = await inParallel(program.hosts, 32, async (host) => {
     const proxy = await proxyOf(host);
@@ -25,7 +25,7 @@ export async function findLostProxies(
       return [unanswered("ssh-address", host, say.notRead("where its login comes from", needed.error))];
     return needed.value.flatMap((address) => {
       const via = going.get(address);
-      if (via === undefined || (!isNamed && via === fleet?.operator)) return [];
+      if (via === undefined || (!isNamed && via === thisMachine)) return [];
       const detail = say.lostProxy(proxy.command, via, address);
       return { ...failed(detail, say.lostProxyHint(via), `proxy-${address}`), host };
     });

@@ -228,6 +228,6 @@ function findLostQuorums({ program }: CheckContext, { host, turn }: TrialBoot): 
 }
 
 function noteThisMachine(context: CheckContext): readonly PreflightFinding[] {
-  const own = changedHosts(context).find((host) => host === context.fleet?.operator);
+  const own = changedHosts(context).find((host) => host === context.thisMachine);
   return own === undefined ? [] : [warning(`\`${own}\` runs Pointsman, so it is not rebooted.`, "")];
 }
