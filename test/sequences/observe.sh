@@ -28,7 +28,9 @@ part listener ss -Hlntu
 part dns grep -E '^(nameserver|search|options)' /etc/resolv.conf
 
 if [ -h /etc/resolv.conf ]; then
-  part dns grep -E '^(nameserver|search)' /run/systemd/resolve/resolv.conf
+  part dns grep -E '^search' /run/systemd/resolve/resolv.conf
+  # That file lacks the servers of a link with a domain such as `~vpn.example`.
+  part dns sh -c "resolvectl dns | sed 's/^[^:]*:/nameserver/'"
   for verb in dns domain default-route llmnr mdns dnsovertls dnssec nta; do
     part "resolver $verb" resolvectl "$verb"
   done
