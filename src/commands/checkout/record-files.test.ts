@@ -27,6 +27,7 @@ async function record(
   held: Files,
   earlier: readonly HeldFile[] = [],
   prepare = (_: string) => {},
+  isSurveyed = true,
 ) {
   const folder = saveFiles({ "pointsman.yaml": FLEET });
   const root = join(folder, "root");
@@ -48,7 +49,14 @@ async function record(
   const fleetFile = join(folder, "pointsman.yaml");
   const { fleet } = need(loadFleet(fleetFile));
   const surveys = new Map([[hostId("n1"), { ...survey, files: new Map(Object.entries(held)) }]]);
-  return recordFiles({ fleet, fleetFile, sessionOf, hosts: [hostId("n1")], surveys, earlier });
+  return recordFiles({
+    fleet,
+    fleetFile,
+    sessionOf,
+    hosts: [hostId("n1")],
+    surveys: isSurveyed ? surveys : new Map(),
+    earlier,
+  });
 }
 
 const PLACE = { host: "n1", path: PATH, at: AT };
@@ -164,4 +172,14 @@ describe("A file is named as not read", () => {
     expect(parseFiles("file\n a\n\nend\n", ["/a"])).toEqual(new Map([["/a", "a\n"]]));
     expect(parseFiles("file\n a\n", ["/a"]).size).toBe(0);
   });
+});
+
+it.each([
+  ["stays stock", "# Nothing\n", "unchanged"],
+  ["is seen to change", "vm.swappiness = 1\n", "changed"],
+])("A stock file %s on a host that is not surveyed again", async (_, text, stock) => {
+  const place = { host: "n1", path: "hosts/n1/etc/sysctl.conf", at: "/etc/sysctl.conf" };
+  const earlier = [{ ...place, text: "# Nothing\n", stock: "unchanged", isUnlisted: true } as const];
+  const { files } = await record({}, { [place.at]: text }, earlier, undefined, false);
+  expect(files).toEqual([{ ...place, text, stock, isUnlisted: true }]);
 });

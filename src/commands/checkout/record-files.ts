@@ -103,8 +103,11 @@ async function recordHost(
     const last = earlier.find((file) => file.path === path);
     const isSecret = [own, tree.read(path)].some((text) => text && maskAsConfig(at, text) === null);
     if (own === undefined || isSecret) return [];
-    const stock = survey?.stock?.get(at);
-    return [{ ...describeFile({ host: host.id, path, at }, own, { tree, last }), ...(stock && { stock }) }];
+    const file = describeFile({ host: host.id, path, at }, own, { tree, last });
+    const stock = survey
+      ? survey.stock?.get(at)
+      : last?.stock && (last.text === file.text ? last.stock : "changed");
+    return [{ ...file, ...(stock && { stock }) }];
   });
   const network = listNetworkFiles(
     host,
