@@ -1,15 +1,8 @@
-import {
-  familyOfHost,
-  type Host,
-  isOfIpv4,
-  isSameWay,
-  linkOf,
-  MAIN_TABLE,
-  type Route,
-} from "#model/index.js";
+import { familyOfHost, type Host, isOfIpv4, linkOf, MAIN_TABLE, type Route } from "#model/index.js";
 import { covers, FAMILIES, formatIp, IPV4, IPV6, samePrefix } from "#model/ip/index.js";
 import { isClusterLink } from "#model/nodes/index.js";
 import { describeRoute } from "#simulate/dataplane/index.js";
+import { findUnstated } from "#simulate/live/index.js";
 import { flannelsOf } from "../facts/flannels.js";
 import { connectedLine, gatewayRoutes, isGatewayOnlink } from "../facts/next-hop.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
@@ -38,8 +31,8 @@ function check(input: CheckInput): readonly Found[] {
     const missing =
       booted === undefined || (input.family === IPV6 && !isFullyKnown(input, booted))
         ? []
-        : host.routes.filter(
-            (route) => isByHand(input, host, route) && !booted.routes.some((one) => isSameWay(one, route)),
+        : findUnstated(host, booted).flatMap((each) =>
+            each.kind === "route" && isByHand(input, host, each.route) ? each.route : [],
           );
     return [
       ...dead.map((route) => cannotReturn(host, route)),

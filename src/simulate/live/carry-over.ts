@@ -32,10 +32,11 @@ import { FAMILIES, IPV6, type Ip } from "#model/ip/index.js";
 import { findAdvertisedTwins, findLostIpv6, followLeases } from "./carry-ipv6.js";
 import { type BootedEnds, endsIn, findUnlisted, keepAttributes, withPortsDown } from "./carry-links.js";
 import { followNextHops, keepRouteAttributes, withLiveBroadcast } from "./carry-routes.js";
-import { findDrift, isSet } from "./drift.js";
+import { findDrift } from "./drift.js";
 import { followOwners, putAnnouncedFirst, withRemadeLinks } from "./follow-owners.js";
 import { raiseGuestPorts } from "./guest-mtus.js";
 import { trunkGuestPorts } from "./guest-vlans.js";
+import { isSet } from "./lacking.js";
 
 /** Live state with a change of files applied. */
 export interface CarriedChange {

@@ -11,7 +11,7 @@ import {
   routesMissingFrom,
 } from "#model/index.js";
 import { contains, formatPrefix, samePrefix } from "#model/ip/index.js";
-import { isSet } from "./drift.js";
+import { isSet } from "./lacking.js";
 
 /**
  * Makes each route that replaces a live one keep the attributes that were not in the old files `was`: `initcwnd` and similar, `src`,

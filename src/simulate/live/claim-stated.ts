@@ -9,7 +9,7 @@ import {
   type Snapshot,
   viewOf,
 } from "#model/index.js";
-import { isSet } from "./drift.js";
+import { isSet } from "./lacking.js";
 
 /** Live state in which items stated in a host's files are marked as coming from them. */
 export interface ClaimedState {

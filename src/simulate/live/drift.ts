@@ -1,58 +1,33 @@
 import {
   type Address,
   addressText,
-  diffLists,
   type Host,
-  type HostLists,
-  type Ignored,
   isOneWay,
   isSameWay,
   type Route,
   routeSlot,
+  routesMissingFrom,
   routeText,
   withoutAutomatic,
 } from "#model/index.js";
 import { samePrefix } from "#model/ip/index.js";
 import { quoted } from "#model/text/index.js";
 import type { BootedEnds } from "./carry-links.js";
-
-/** The kernel creates no route with a gateway, whatever its protocol says (ifupdown2 writes `kernel`). */
-export function isSet({ protocol, gateway }: Route): boolean {
-  return gateway !== null || protocol !== "kernel";
-}
+import { findLackingAddresses, findLackingRoutes, isSet } from "./lacking.js";
 
 /** Describes each difference between a live host and its files, among the items about to change. */
 export function findDrift(view: Host, ends: BootedEnds): readonly string[] {
   const [live, was, is] = [withoutAutomatic(view), withoutAutomatic(ends.was), withoutAutomatic(ends.is)];
-  const gone = findLacking(live, findLacking(is, was));
-  const awaited = new Set(
-    findLacking(live, { addresses: findLacking(was, is).addresses }).addresses.map(({ link }) => link),
-  );
+  const lacksOf = (old: Host, now: Host) =>
+    findLackingAddresses(live, findLackingAddresses(now, old.addresses));
+  const awaited = new Set(lacksOf(is, was).map(({ link }) => link));
+  const routes = findLackingRoutes(live, routesMissingFrom(is.routes, was.routes).filter(isSet));
   return [
-    ...gone.addresses
+    ...lacksOf(was, is)
       .filter(({ link }) => awaited.has(link))
       .map((address) => describeAddress(address, view)),
-    ...gone.routes.filter(isSet).flatMap((route) => describeRoute(route, live, is)),
+    ...routes.flatMap((route) => describeRoute(route, live, is)),
   ];
-}
-
-/** Flags, scope and preferred source do not make an address or route different, because a host's tools add them implicitly. */
-const DETAILS: Ignored = {
-  kinds: ["order", "route-order"],
-  fields: {
-    address: ["scope", "broadcast", "isSecondary", "hasNoPrefixRoute", "dad", "isDeprecated"],
-    route: ["scope", "preferredSource", "isOnlink", "isDead", "nextHops", "options"],
-  },
-};
-
-/** The addresses and routes of `wanted` that a host lacks. */
-function findLacking(host: Host, wanted: HostLists): Pick<Host, "addresses" | "routes"> {
-  const held = { addresses: host.addresses, routes: wanted.routes?.length ? host.routes : [] };
-  const found = diffLists(held, { addresses: wanted.addresses ?? [], routes: wanted.routes ?? [] }, DETAILS);
-  return {
-    addresses: found.flatMap((each) => (each.kind === "address" && each.after !== null ? [each.after] : [])),
-    routes: found.flatMap((each) => (each.kind === "route" && each.after !== null ? [each.after] : [])),
-  };
 }
 
 function describeAddress(address: Address, live: Host): string {

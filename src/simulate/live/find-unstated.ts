@@ -15,7 +15,7 @@ import {
   withoutAutomatic,
 } from "#model/index.js";
 import { FAMILIES, IPV4 } from "#model/ip/index.js";
-import { isSet } from "./drift.js";
+import { findLackingAddresses, isSet } from "./lacking.js";
 
 /** An address, route, rule or MTU that a live host has, and that no boot of its files gives it. */
 export type UnstatedSetting = {
@@ -54,12 +54,11 @@ function compareMtus(live: Host, booted: Host): readonly UnstatedSetting[] {
 
 function compareFamily(live: Host, booted: Host): readonly UnstatedSetting[] {
   const { addresses, routes, rules } = withoutAutomatic(withOwnedPart(live, EMPTY_PART));
-  const statedAddresses = new Set(booted.addresses.map(addressText));
   const statedRules = new Set(booted.rules.map(ruleText));
   const views = { live, booted };
   return [
-    ...addresses
-      .filter((address) => address.scope === "global" && !statedAddresses.has(addressText(address)))
+    ...findLackingAddresses(booted, addresses)
+      .filter(({ scope }) => scope === "global")
       .map((address) => ({ kind: "address", address, text: addressText(address), ...views }) as const),
     ...routes
       .filter((route) => isSet(route) && !booted.routes.some((one) => isOneWay(one, route)))

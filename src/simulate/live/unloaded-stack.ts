@@ -20,7 +20,7 @@ import {
   withOwnedPart,
   withoutAutomatic,
 } from "#model/index.js";
-import { isSet } from "./drift.js";
+import { findLackingAddresses, findLackingRoutes, isSet } from "./lacking.js";
 import type { FoundSetting } from "./unloaded-setting.js";
 
 /** Compares the addresses, routes and rules of one family. */
@@ -49,35 +49,26 @@ interface FoundInStack extends Omit<FoundSetting, "operations"> {
 
 /** An address that no file states makes room if it is the same one with another prefix length. */
 function compareAddresses(live: Host, stated: readonly Address[], booted: Host): readonly FoundInStack[] {
-  const held = new Set(live.addresses.map(addressText));
   const kept = new Set(booted.addresses.map(addressText));
-  return stated
-    .filter((address) => !held.has(addressText(address)))
-    .map((address) => ({
-      setting: `the address \`${addressText(address)}\``,
-      subject: ["address", addressText(address)],
-      source: address.source,
-      // The kernel removes an interface's routes with its last address, so the new one comes first.
-      operations: [
-        { kind: "address-add", address },
-        ...live.addresses
-          .filter((old) => old.link === address.link && old.ip === address.ip && !kept.has(addressText(old)))
-          .map(({ link, ip, length, peer }) => ({ kind: "address-delete", link, ip, length, peer }) as const),
-      ],
-    }));
+  return findLackingAddresses(live, stated).map((address) => ({
+    setting: `the address \`${addressText(address)}\``,
+    subject: ["address", addressText(address)],
+    source: address.source,
+    // The kernel removes an interface's routes with its last address, so the new one comes first.
+    operations: [
+      { kind: "address-add", address },
+      ...live.addresses
+        .filter((old) => old.link === address.link && old.ip === address.ip && !kept.has(addressText(old)))
+        .map(({ link, ip, length, peer }) => ({ kind: "address-delete", link, ip, length, peer }) as const),
+    ],
+  }));
 }
 
 /** A route that no file states makes room if it has the same destination and metric, or differs only in its metric. */
 function compareRoutes(live: Host, stated: readonly Route[], booted: Host): readonly FoundInStack[] {
   const held = groupBy(live.routes, ({ destination }) => destination.address);
-  // NetworkManager, which also marks its addresses so, chooses metrics by the order in which its profiles come up.
-  const unsure = new Set(
-    live.addresses.flatMap(({ link, hasNoPrefixRoute }) => (hasNoPrefixRoute ? link : [])),
-  );
-  return stated.flatMap((route) => {
+  return findLackingRoutes(live, stated).map((route) => {
     const near = held.get(route.destination.address) ?? [];
-    const isHeld = route.link !== null && unsure.has(route.link) ? isOneWay : isSameWay;
-    if (near.some((one) => isHeld(one, route))) return [];
     const unstated = near.filter((one) => !booted.routes.some((own) => isSameWay(own, one)));
     const isReplaced = unstated.some((one) => routeSlot(one) === routeSlot(route));
     const operations: readonly StackOperation[] = [
@@ -87,7 +78,7 @@ function compareRoutes(live: Host, stated: readonly Route[], booted: Host): read
         .map((one) => ({ kind: "route-delete", route: one }) as const),
     ];
     const text = routeText(route);
-    return [{ setting: `the route \`${text}\``, subject: ["route", text], source: route.source, operations }];
+    return { setting: `the route \`${text}\``, subject: ["route", text], source: route.source, operations };
   });
 }
 
