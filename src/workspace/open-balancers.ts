@@ -40,7 +40,7 @@ function issueOf({ source, why }: UnreadPool, isSuperseded: boolean): Issue {
 }
 
 /** The manifests with such objects. A copy of the config directory without some of them would remove those. */
-export function readBalancerFiles(network: Network): ReadonlyMap<string, string> {
+export function readBalancerFiles(network: Pick<Network, "tree" | "fleet">): ReadonlyMap<string, string> {
   const { texts } = openOwnFiles(network);
   const { objects, unread, unreadVariables, valueLines } = readManifestTree(texts);
   const sources = [...objects, ...unread, ...unreadVariables].map(({ source }) => source);
@@ -48,6 +48,9 @@ export function readBalancerFiles(network: Network): ReadonlyMap<string, string>
   return new Map([...texts].filter(([path]) => paths.has(path)));
 }
 
-function openOwnFiles({ tree, fleet }: Network): ReturnType<typeof openManifestFiles> {
+function openOwnFiles({
+  tree,
+  fleet,
+}: Pick<Network, "tree" | "fleet">): ReturnType<typeof openManifestFiles> {
   return tree === null ? { texts: new Map(), issues: [] } : openManifestFiles(originalTree(tree), fleet);
 }

@@ -26,8 +26,7 @@ async function record(
   own: Files,
   held: Files,
   earlier: readonly HeldFile[] = [],
-  prepare = (_: string) => {},
-  isSurveyed = true,
+  { prepare = (_: string) => {}, isSurveyed = true } = {},
 ) {
   const folder = saveFiles({ "pointsman.yaml": FLEET });
   const root = join(folder, "root");
@@ -164,7 +163,7 @@ describe("A file is named as not read", () => {
       rmSync(root + AT);
       mkdirSync(root + AT);
     };
-    const read = await record({ [AT]: lan(1500) }, { [AT]: "" }, earlier, asFolder);
+    const read = await record({ [AT]: lan(1500) }, { [AT]: "" }, earlier, { prepare: asFolder });
     expect(read).toEqual({ files: earlier, unread: [PATH] });
   });
 
@@ -180,6 +179,6 @@ it.each([
 ])("A stock file %s on a host that is not surveyed again", async (_, text, stock) => {
   const place = { host: "n1", path: "hosts/n1/etc/sysctl.conf", at: "/etc/sysctl.conf" };
   const earlier = [{ ...place, text: "# Nothing\n", stock: "unchanged", isUnlisted: true } as const];
-  const { files } = await record({}, { [place.at]: text }, earlier, undefined, false);
+  const { files } = await record({}, { [place.at]: text }, earlier, { isSurveyed: false });
   expect(files).toEqual([{ ...place, text, stock, isUnlisted: true }]);
 });

@@ -4,6 +4,7 @@ import { fewQuoted } from "#model/text/index.js";
 import { type CommandContext, findFleet, noteTaken, orFail, usageFailure } from "#output/terminal/index.js";
 import { findCommit, findSource, isDownIn, listHeldFiles, loadFleet, openTree } from "#workspace/index.js";
 import type { ChangeOptions } from "./change-option.js";
+import { describeUnseenEdits } from "./unseen-files.js";
 
 const HEAD = "git:HEAD";
 
@@ -35,8 +36,10 @@ export function findCheckoutEnds(options: ChangeOptions, context: CommandContext
     context.note(
       `Warning: The files of ${fewQuoted(unknown)} were not read, so they are taken to match the last commit.\n`,
     );
-  const name = basename(fleet);
-  const isFleetEdited = committed !== null && committed.read(name) !== orFail(openTree(fleet)).read(name);
+  const [name, tree] = [basename(fleet), orFail(openTree(fleet))];
+  const unseen = loaded && isKnown ? describeUnseenEdits(fleet, loaded, tree) : null;
+  if (unseen !== null) context.note(unseen);
+  const isFleetEdited = committed !== null && committed.read(name) !== tree.read(name);
   return {
     fleet,
     from: committed === null ? dirname(fleet) : HEAD,
