@@ -29,16 +29,11 @@ export function findCheckoutEnds(options: ChangeOptions, context: CommandContext
     context.note(
       "Warning: The hosts' files were not read, so this plans only your uncommitted edits. To read the hosts, add `--refresh`.\n",
     );
-  const unknown = (loaded?.hosts ?? []).flatMap(({ id }) =>
-    snapshot && isDownIn(snapshot, id) && !known.has(id) ? id : [],
-  );
-  if (isKnown && unknown.length > 0)
-    context.note(
-      `Warning: The files of ${fewQuoted(unknown)} were not read, so they are taken to match the last commit.\n`,
-    );
   const [name, tree] = [basename(fleet), orFail(openTree(fleet))];
-  const unseen = loaded && isKnown ? describeUnseenEdits(fleet, loaded, tree) : null;
-  if (unseen !== null) context.note(unseen);
+  if (snapshot && loaded && isKnown) {
+    const unknown = loaded.hosts.filter(({ id }) => isDownIn(snapshot, id) && !known.has(id));
+    context.note(describeUnread(unknown.map(({ id }) => id)) + describeUnseenEdits(fleet, loaded, tree));
+  }
   const isFleetEdited = committed !== null && committed.read(name) !== tree.read(name);
   return {
     fleet,
@@ -47,6 +42,12 @@ export function findCheckoutEnds(options: ChangeOptions, context: CommandContext
     ...(snapshot && { snapshot }),
     ...(isFleetEdited && { ownFleets: true }),
   };
+}
+
+function describeUnread(hosts: readonly string[]): string {
+  return hosts.length === 0
+    ? ""
+    : `Warning: The files of ${fewQuoted(hosts)} were not read, so they are taken to match the last commit.\n`;
 }
 
 /** null unless the fleet file is in the commit that is checked out. */

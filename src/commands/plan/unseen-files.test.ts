@@ -36,5 +36,5 @@ it.each([
   ["a host's own file", "{ ifupdown: lan }", "lan"],
   ["a module on its host", "{ nixos: a/default.nix, at: /etc/nixos/configuration.nix }", "a/default.nix"],
 ])("One of %s is not, since the host shows whether it has it", (_, entry, path) => {
-  expect(describeEdit(entry, path).text).toBeNull();
+  expect(describeEdit(entry, path).text).toBe("");
 });
