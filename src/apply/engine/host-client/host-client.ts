@@ -6,12 +6,13 @@ import {
   STATE_FOLDER,
 } from "#model/index.js";
 import type { Courier, HostProgram } from "../ports/ports.js";
-import { parseStatus, reasonOf, whyOf } from "../protocol/parse-answers.js";
+import { parseStatus } from "../protocol/parse-answers.js";
 import type { HostStatus } from "../terms/host-record.js";
 import type { HostReply } from "../terms/host-reply.js";
 import { briefLoginError } from "../terms/lost-logins.js";
 import { messages } from "../wording/messages.js";
 import { claimedBy } from "./effects.js";
+import { BAD_USAGE, isRefusedBySudo, replyOf } from "./read-answer.js";
 
 /**
  * Installs its standard input as `$1/pointsman-host`, if its SHA-256 is `$2`. It is written in full under another name and renamed, so
@@ -31,7 +32,6 @@ sync -d "$folder" "$folder/.." 2>/dev/null || sync
 
 /** Exit codes of shells that cannot find their script: POSIX specifies 127; dash and busybox used 2 before. */
 const NOT_FOUND: readonly number[] = [127, 2];
-const BAD_USAGE = 64;
 
 /** What a client needs to know of its host. */
 export interface HostClientOptions {
@@ -277,26 +277,4 @@ export class HostClient {
   #folder(): string {
     return this.#options.hostProgram.folderOf?.(this.host) ?? STATE_FOLDER;
   }
-}
-
-/** sudo(8) exits 1 if it does not run a command, with a message naming itself or the user; the install script never does that. */
-function isRefusedBySudo(answer: HostAnswer): boolean {
-  return (
-    answer.kind === "ended" && answer.code === 1 && /^(?:sudo(?:-rs)?: |Sorry, user )/m.test(answer.stderr)
-  );
-}
-
-/** Only the exit codes of the protocol say what the host did: any other one may be that of a shell that was killed in the middle. */
-function replyOf(answer: HostAnswer): HostReply<string> {
-  if (answer.kind === "unreachable") return answer;
-  if (answer.kind === "lost") return { kind: "unknown", why: messages.answerLost(answer.why) };
-  if (answer.kind === "timed-out") return { kind: "unknown", why: messages.answerLate(answer.afterMs) };
-  const why =
-    whyOf(answer.stdout) || answer.stderr.trim().split("\n").at(-1) || messages.noWords(answer.code);
-  if (answer.code === 0) return { kind: "done", value: answer.stdout };
-  const reason = reasonOf(answer.stdout);
-  if (answer.code === 3 || answer.code === BAD_USAGE)
-    return { kind: "refused", why, ...(reason && { reason }) };
-  if (answer.code === 4) return { kind: "failed", why };
-  return { kind: "unknown", why: messages.strangeCode(answer.code, why) };
 }
