@@ -22,6 +22,7 @@ held_by_networkd() { # of links $1
       part files && network_texts "$file"
       part lease && show "$NETWORKD_STATE/leases/$index"
       part state && show "$NETWORKD_STATE/links/$index"
+      part lease && show "$NETWORKD_STATE/leases/$index" # a lease may have come in between, as after a reload
     } | awk -v link="$link" -v keys="^($keys)\$" -v OFS="$TAB" '
       /^\001/ { part = substr($1, 2); next }
       part == "told" { if ($1 == link && NF > 1) told[$2]; if (NF) is_said = 1; next }
