@@ -40,7 +40,7 @@ export interface ComparedFile extends OtherFile {
   readonly known: readonly (string | null)[];
 }
 
-type Difference = Omit<ComparedFile, "isDrift"> & { readonly hasOtherSecret?: true };
+type Difference = Omit<ComparedFile, "isDrift"> & { readonly isDrift?: true };
 
 /**
  * Lists the files of which hosts have another version, and tells for each which side has changed. A host is merely behind if it has a
@@ -52,10 +52,10 @@ export function compareHeldFiles(wanted: WantedFiles): readonly ComparedFile[] {
   const versionsIn = (...range: readonly string[]) => listVersions(wanted.fleetFile, range, differences);
   const { commit = "HEAD" } = wanted;
   const [earlier, elsewhere] = [versionsIn(commit), versionsIn("--all", "--not", commit)];
-  return differences.map(({ hasOtherSecret, ...file }) => {
+  return differences.map((file) => {
     const { path, digest, known } = file;
     const drift = { ...file, isDrift: true };
-    if (hasOtherSecret) return drift;
+    if (file.isDrift) return drift;
     if (isBehind(file, maskedDigest(wanted.tree, path), earlier(path))) return { ...file, isDrift: false };
     for (const version of elsewhere(path))
       if (version.digest === digest && digest !== null) return { ...drift, commit: version.commit };
@@ -86,17 +86,19 @@ function listDifferences({ fleetFile, fleet, tree, snapshot }: WantedFiles): rea
     agreed === maskedDigest(tree, path)
       ? [agreed]
       : [shared[path], agreed].filter((digest) => digest !== undefined);
-  // That the checkout has no copy of a stock file says that nobody has changed it.
-  const counts = ({ isUnlisted, stock, path, agreed }: HeldFile): boolean =>
-    !isUnlisted || (stock === "changed" && knownOf(path, agreed).length === 0);
-  const read = held.filter(counts).map(({ host, path, at = path, text, agreed, hasOtherSecret, stock }) => {
-    const [digest, known] = [digestOfText(text), knownOf(path, agreed)];
-    return {
-      ...{ host: hostId(host), path, at, digest },
-      known: known.length === 0 && stock === "unchanged" ? [digest] : known,
-      ...(hasOtherSecret && { hasOtherSecret }),
-    };
-  });
+  // Without a copy, the checkout says that a stock file is as it came. That is, unless someone has deleted the copy that `init` made.
+  const counts = ({ isUnlisted, stock, path }: HeldFile): boolean =>
+    !isUnlisted || (stock === "changed" && !(path in shared));
+  const read = held
+    .filter(counts)
+    .map(({ host, path, at = path, text, agreed, stock, ...marks }): Omit<Difference, "change"> => {
+      const [digest, known] = [digestOfText(text), knownOf(path, agreed)];
+      return {
+        ...{ host: hostId(host), path, at, digest },
+        known: known.length === 0 && stock === "unchanged" ? [digest] : known,
+        ...((marks.hasOtherSecret || marks.isUnlisted) && { isDrift: true }),
+      };
+    });
   // A login that may not read a file knows only what runs have written.
   const paths = new Set(applied?.files?.map(({ path }) => path));
   const written = Object.entries(applied?.digests ?? {}).filter(([path]) => !paths.has(path));
@@ -107,7 +109,7 @@ function listDifferences({ fleetFile, fleet, tree, snapshot }: WantedFiles): rea
       : (places.get(path) ?? []).map((place) => ({ ...place, digest, known: knownOf(path) })),
   );
   return [...read, ...unread]
-    .filter((file) => "hasOtherSecret" in file || maskedDigest(tree, file.path) !== file.digest)
+    .filter((file) => "isDrift" in file || maskedDigest(tree, file.path) !== file.digest)
     .map((file) => ({ ...file, change: changeOf(file.digest, tree.read(file.path)) }));
 }
 

@@ -1,6 +1,6 @@
 import { findBalancers, POOLS_FILE, readManifest, readManifestTree } from "#formats/pins/index.js";
 import { originalTree } from "#formats/secrets/index.js";
-import { type Issue, notRead } from "#model/index.js";
+import { type ConfigurationTree, type Issue, notRead } from "#model/index.js";
 import type { UnreadPool } from "#model/pools/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { readCollectedInputs } from "./collected-inputs.js";
@@ -39,8 +39,10 @@ function issueOf({ source, why }: UnreadPool, isSuperseded: boolean): Issue {
   return notRead({ input: "pools", ...(isSuperseded && { isSuperseded }) }, source, why, hint);
 }
 
+type OwnFiles = Pick<Network, "fleet"> & { readonly tree: ConfigurationTree | null };
+
 /** The manifests with such objects. A copy of the config directory without some of them would remove those. */
-export function readBalancerFiles(network: Pick<Network, "tree" | "fleet">): ReadonlyMap<string, string> {
+export function readBalancerFiles(network: OwnFiles): ReadonlyMap<string, string> {
   const { texts } = openOwnFiles(network);
   const { objects, unread, unreadVariables, valueLines } = readManifestTree(texts);
   const sources = [...objects, ...unread, ...unreadVariables].map(({ source }) => source);
@@ -48,9 +50,6 @@ export function readBalancerFiles(network: Pick<Network, "tree" | "fleet">): Rea
   return new Map([...texts].filter(([path]) => paths.has(path)));
 }
 
-function openOwnFiles({
-  tree,
-  fleet,
-}: Pick<Network, "tree" | "fleet">): ReturnType<typeof openManifestFiles> {
+function openOwnFiles({ tree, fleet }: OwnFiles): ReturnType<typeof openManifestFiles> {
   return tree === null ? { texts: new Map(), issues: [] } : openManifestFiles(originalTree(tree), fleet);
 }

@@ -13,8 +13,9 @@ afterEach(() => vi.unstubAllEnvs());
 
 function see(fleet: string, kind = "ssh") {
   withFakeIp([
-    { address: OWN, addr_info: [{ local: "10.0.0.50" }] },
-    { address: OWN, linkinfo: { info_slave_data: { perm_hwaddr: PORT } } },
+    { ifname: "e0", address: OWN, addr_info: [{ local: "10.0.0.50" }] },
+    { ifname: "e1", address: OWN, linkinfo: { info_slave_data: { perm_hwaddr: PORT } } },
+    { ifname: "macvtap0", address: OTHER },
   ]);
   const folder = saveFiles({
     "pointsman.yaml": `version: 1\nname: home\n${fleet}\n`,
@@ -27,7 +28,8 @@ function see(fleet: string, kind = "ssh") {
 
 it.each([
   ["a host by its MAC address", `hosts: { a: { macs: { e0: "${OWN}" } }, b: {} }`, "a", ["a", "b"]],
-  ["a host by the port of its bond", `hosts: { a: { macs: { e0: "${PORT}" } } }`, "a", ["a"]],
+  ["a host by the port of its bond", `hosts: { a: { macs: { e1: "${PORT}" } } }`, "a", ["a"]],
+  ["not its guest", `hosts: { a: { macs: { e0: "${OTHER}" } } }`, null, ["a"]],
   [
     "none of two clones",
     `hosts: { a: { macs: { e0: "${OWN}" } }, b: { macs: { e0: "${OWN}" } } }`,

@@ -1,5 +1,6 @@
 import { hostname } from "node:os";
 import { z } from "zod";
+import { TOOL_PATH } from "#hosts/probe/index.js";
 import { runProcessSync } from "#hosts/process/index.js";
 import {
   configuredAddresses,
@@ -7,6 +8,8 @@ import {
   type FleetHost,
   type HostId,
   hasNoLogin,
+  type LinkName,
+  linkName,
   type Snapshot,
   tryParseJson,
 } from "#model/index.js";
@@ -38,16 +41,16 @@ export function seenFromHere(
 }
 
 /**
- * Colleagues share the fleet file, so it cannot say which host this machine is. A host is known by a MAC address that no other host has;
- * cloned virtual machines may share one.
+ * Colleagues share the fleet file, so it cannot say which host this machine is. A host is known by an interface whose name and MAC
+ * address no other host has. Cloned virtual machines may share both, and a hypervisor's macvtap has the MAC address of its guest.
  *
  * An `operator` without `macs` is known by its name or by a static address. That is too little for other hosts: a laptop and a server are
  * easily both called `nixos`, and two sites easily use the same subnet.
  */
 function findThisMachine(fleet: Fleet, state: Snapshot | undefined): HostId | null {
   const hosts = fleet.hosts.filter((host) => !hasNoLogin(host));
-  for (const own of hosts.some(({ macs }) => macs.size > 0) ? readOwnLinks().macs : []) {
-    const [owner, other] = hosts.filter(({ macs }) => macs.values().some((mac) => mac === own));
+  for (const { name, macs: own } of hosts.some(({ macs }) => macs.size > 0) ? readOwnLinks() : []) {
+    const [owner, other] = hosts.filter(({ macs }) => own.includes(macs.get(name) ?? ""));
     if (owner !== undefined && other === undefined) return owner.id;
   }
   const operator = hosts.find(({ id, macs }) => id === fleet.operator && macs.size === 0);
@@ -62,7 +65,10 @@ export function isThisMachine(host: HostId, readState: () => Snapshot | null): b
   const state = readState()?.hosts.get(host);
   const held = state ? [...configuredAddresses(state), ...(state.ipv6?.addresses ?? [])] : [];
   const addresses = held.filter(({ scope }) => scope === "global").map(({ ip }) => formatIp(ip));
-  return addresses.length > 0 && readOwnLinks().addresses.some((own) => addresses.includes(own));
+  return (
+    addresses.length > 0 &&
+    readOwnLinks().some((link) => link.addresses.some((own) => addresses.includes(own)))
+  );
 }
 
 function bootAlone(fleet: Fleet, host: FleetHost): Snapshot | null {
@@ -75,6 +81,7 @@ function bootAlone(fleet: Fleet, host: FleetHost): Snapshot | null {
 const text = z.string().optional();
 const linksSchema = z.array(
   z.object({
+    ifname: z.string(),
     address: text,
     permaddr: text,
     linkinfo: z.object({ info_slave_data: z.object({ perm_hwaddr: text }).optional() }).optional(),
@@ -82,14 +89,20 @@ const linksSchema = z.array(
   }),
 );
 
+interface OwnLink {
+  readonly name: LinkName;
+  readonly macs: readonly string[];
+  readonly addresses: readonly string[];
+}
+
 /** Node's own list lacks the ports of a bond or bridge, whose MAC addresses the fleet file has. A machine without `ip` is no host. */
-function readOwnLinks(): { readonly macs: readonly string[]; readonly addresses: readonly string[] } {
-  const { stdout } = runProcessSync(["ip", "-j", "-d", "address"], { timeoutMs: 10_000, maxBuffer: 2 ** 26 });
+function readOwnLinks(): readonly OwnLink[] {
+  const words = ["sh", "-c", `${TOOL_PATH}; ip -j -d address`] as const;
+  const { stdout } = runProcessSync(words, { timeoutMs: 10_000, maxBuffer: 2 ** 26 });
   const links = linksSchema.safeParse(tryParseJson(String(stdout))).data ?? [];
-  return {
-    macs: links.flatMap(({ address, permaddr, linkinfo }) =>
-      [address, permaddr, linkinfo?.info_slave_data?.perm_hwaddr].flatMap((mac) => mac ?? []),
-    ),
-    addresses: links.flatMap((link) => link.addr_info.flatMap(({ local }) => local ?? [])),
-  };
+  return links.map(({ ifname, address, permaddr, linkinfo, addr_info }) => ({
+    name: linkName(ifname),
+    macs: [address, permaddr, linkinfo?.info_slave_data?.perm_hwaddr].flatMap((mac) => mac ?? []),
+    addresses: addr_info.flatMap(({ local }) => local ?? []),
+  }));
 }

@@ -272,9 +272,36 @@ describe("A file that a package has brought", () => {
     expect(readFileSync(join(folder, path), "utf8")).toBe(edited);
   });
 
+  it("is drift again if a commit takes its edited copy back", async () => {
+    const { run, folder } = site({ text: edited, stock: "changed", isUnlisted: true });
+    const commit = "git add -A && git -c user.name=a -c user.email=a@lan commit -qm a";
+    writeFiles(folder, { [path]: edited });
+    execSync(`${commit} && rm ${path} && ${commit}`, { cwd: folder });
+    expect(await run("check")).toMatchObject({ code: 3, stdout: expect.stringContaining(at) });
+  });
+
+  it.each([
+    ["default/ufw", 3],
+    ["sysctl.d/90-own.conf", 0],
+  ])("is never deleted if ufw needs it: a plan without %s exits %i", async (name, code) => {
+    const { run, folder } = arrange({ commits: [], held: lan() });
+    for (const end of ["old", "new"]) writeFiles(join(folder, end), { [PATH]: lan() });
+    writeFiles(folder, { [`old/hosts/a/etc/${name}`]: name === "default/ufw" ? "IPV6=no\n" : edited });
+    expect((await run("plan", "--from", "old", "--to", "new", "--guarded")).code).toBe(code);
+  });
+
   it("is no drift if the checkout is the first to change it", async () => {
     const { run, folder } = site({ text: stock, stock: "unchanged" });
     writeFiles(folder, { [path]: edited });
     expect(await run("plan")).toMatchObject({ code: 0, stdout: expect.stringMatching(/^Guarded/) });
   });
+});
+
+it("A colleague's workstation without config files stops neither `check` nor `plan`, and a review is no edit", async () => {
+  const { run, folder } = arrange({ commits: [lan()], own: lan(1), held: lan() });
+  const fleet = FLEET.replace("hosts:\n", "operator: desk\nhosts:\n  desk: {}\n");
+  writeFiles(folder, { "pointsman.yaml": fleet, "review/.gitignore": "*\n", "review/review.md": "" });
+  execSync("git -c user.name=a -c user.email=a@lan commit -qm a pointsman.yaml", { cwd: folder });
+  expect((await run("check")).code).toBe(0);
+  expect(await run("plan")).toMatchObject({ code: 0, stdout: expect.not.stringContaining("review.md") });
 });

@@ -143,10 +143,9 @@ describe("The hosts of a run", () => {
   });
 
   it("are reached through neighbours only in a fix", () => {
-    expect([{}, { fix: PLAN_FIX }].map((plan) => detoursOf(planWith(plan), [], {})?.mayPin)).toEqual([
-      undefined,
-      false,
-    ]);
+    expect(
+      [{}, { fix: PLAN_FIX }].map((plan) => detoursOf(planWith(plan), [], { thisMachine: null })?.mayPin),
+    ).toEqual([undefined, false]);
   });
 
   it("are not contacted at the addresses of containers or of the loopback", () => {

@@ -25,7 +25,7 @@ import {
   type Unreachable,
 } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
-import { guardedStepsOf, operatorOf, type PlanFile } from "#plan/file/index.js";
+import { guardedStepsOf, type PlanFile } from "#plan/file/index.js";
 import { excusePeers } from "./gate-probes/excuse-peers.js";
 import { readHostProgram } from "./host-program.js";
 import { comesAndGoes } from "./live-fit.js";
@@ -240,12 +240,16 @@ export function findMovingHosts(
 export function detoursOf(
   plan: PlanFile,
   states: readonly Snapshot[],
-  { mayPinArp = false, tell }: Pick<ApplyRequest, "mayPinArp" | "tell">,
+  {
+    mayPinArp = false,
+    tell,
+    thisMachine,
+  }: Pick<ApplyRequest, "mayPinArp" | "tell"> & Pick<HostsRequest, "thisMachine">,
 ): DetourOptions | undefined {
   if (plan.fix === undefined) return undefined;
   return {
     mayPin: mayPinArp,
-    candidatesOf: (host) => findDetours(host, states, operatorOf(plan)),
+    candidatesOf: (host) => findDetours(host, states, thisMachine),
     onTaken: (host, detour) => tell?.(describeDetour(host, detour)),
   };
 }

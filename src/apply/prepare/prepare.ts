@@ -43,7 +43,7 @@ import { type ReadyPlan, readReadyPlan } from "./program/ready-plan.js";
 import { ETCD_SNAPSHOT } from "./program/snapshot-savers.js";
 import { stateFoldersOf } from "./program/state-folders.js";
 import { locate, type Whereabouts } from "./reach-copy.js";
-import type { ApplyRequest } from "./request.js";
+import type { ApplyRequest, RunReach } from "./request.js";
 import { newRunId } from "./run-id.js";
 import { buildSystems } from "./systems/build-systems.js";
 import { say as sayOfSystems } from "./systems/messages.js";
@@ -193,19 +193,24 @@ function hostsRequest(
     fleet === null
       ? [...plan.hosts, ...(plan.down ?? []).map(({ host, ssh }) => ({ name: host, os: "", ssh }))]
       : fleet.hosts.map(({ id, os, ssh }) => ({ name: id, os, ssh }));
+  const located = fleet === null ? locateByPlan(plan, reach, states[0]) : locate(fleet, reach, states[0]);
   return {
     reach,
     destinations: new Map(named.flatMap(({ name, ssh }) => (ssh === null ? [] : [[name, ssh] as const]))),
-    ...(fleet === null ? locateByPlan(plan, states[0]) : locate(fleet, reach, states[0])),
+    ...located,
     addressesOf: (host) => findOtherAddresses(plan, states, host),
     movingHosts: findMovingHosts(plan, states),
-    detours: detoursOf(plan, states, request),
+    detours: detoursOf(plan, states, { ...request, ...located }),
     requestTimeoutMs: DEFAULT_POLICY.requestTimeoutMs,
     stateFolders: stateFoldersOf(named),
   };
 }
 
-function locateByPlan(plan: PlanFile, start: Snapshot): Whereabouts {
+/** Without a fleet file there are no `macs` to go by. */
+function locateByPlan(plan: PlanFile, reach: RunReach, start: Snapshot): Whereabouts {
   const operator = operatorOf(plan);
-  return { thisMachine: operator !== null && isThisMachine(operator, () => start) ? operator : null };
+  if (operator === null || reach.kind !== "ssh" || isThisMachine(operator, () => start))
+    return { thisMachine: operator };
+  const { ssh, role } = plan.hosts.find(({ name }) => name === operator) ?? {};
+  return { thisMachine: null, elsewhere: ssh === null && role === "other" ? operator : undefined };
 }

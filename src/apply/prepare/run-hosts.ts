@@ -39,6 +39,8 @@ export function hostsOfRun(run: RecordedRun, given: GivenReach): Result<RunHosts
   if (!fleet.ok) return fleet;
   const plan = readPlanOfRun(folder);
   if (isCopy(folder)) return hostsOfCopy(run, fleet.value, { reach, plan, logins: given.logins });
+  const own = fleet.value?.name === program.fleet ? fleet.value : null;
+  const located = locateAgain(note, own, reach);
   const addressesOf = (host: HostId): readonly string[] =>
     plan === null ? [] : findOtherAddresses(plan.plan, [plan.before, plan.after], host);
   return ok({
@@ -47,17 +49,13 @@ export function hostsOfRun(run: RecordedRun, given: GivenReach): Result<RunHosts
       logins: given.logins,
       destinations:
         given.fleetPath === null
-          ? followFleet(
-              destinationsOf(null, note),
-              fleet.value?.name === program.fleet ? fleet.value : null,
-              addressesOf,
-            )
+          ? followFleet(destinationsOf(null, note), own, addressesOf)
           : destinationsOf(fleet.value, note),
       formerDestinations: destinationsOf(null, note),
-      ...locateAgain(note, fleet.value?.name === program.fleet ? fleet.value : null, reach),
+      ...located,
       addressesOf,
       movingHosts: plan === null ? [] : findMovingHosts(plan.plan, [plan.before, plan.after]),
-      detours: plan === null ? undefined : detoursOf(plan.plan, [plan.before, plan.after], {}),
+      detours: plan === null ? undefined : detoursOf(plan.plan, [plan.before, plan.after], located),
       requestTimeoutMs: program.policy.requestTimeoutMs,
       stateFolders: new Map((program.stateFolders ?? []).map(({ host, folder: own }) => [host, own])),
     },

@@ -1,4 +1,4 @@
-import { distinctBy, type Issue, type NotRead } from "#model/index.js";
+import { distinctBy, type Issue, isUnread, type NotRead } from "#model/index.js";
 import { isUnparsedFirewall, NOT_READ, nameNotRead } from "#model/inputs/index.js";
 import type { Unchecked } from "#output/results/index.js";
 import type { Network } from "#simulate/boot/index.js";
@@ -8,7 +8,10 @@ const CHECKED: ReadonlySet<NotRead["input"]> = new Set(["tunnel", "pools", "pod-
 
 /** The hosts without a result, and the inputs that may hide an error, unless the fleet file accepts them. */
 export function findUnchecked({ snapshot, issues, fleet }: Network): readonly Unchecked[] {
-  const ofHosts = [...snapshot.hosts.values()].flatMap(({ id, unmodelled, filter }) => {
+  // Only its owner can read a workstation, and a nightly job must not fail for that.
+  const workstation = fleet?.hosts.find(({ isWorkstation }) => isWorkstation)?.id;
+  const hosts = [...snapshot.hosts.values()].filter((host) => host.id !== workstation || !isUnread(host));
+  const ofHosts = hosts.flatMap(({ id, unmodelled, filter }) => {
     const general = unmodelled.find(({ concerns }) => concerns === undefined);
     if (general !== undefined) return describe(`no-result:${id}`, general);
     return filter && isUnparsedFirewall(filter.issue)

@@ -85,6 +85,10 @@ async function runEdit(options: EditOptions, context: CommandContext): Promise<v
   const view = (options.diff === true ? patchView : editView)(result, { from: from ?? file, change });
   await printEdits(view, options, context);
   if (options.write === true) context.note(describeWritten(result, change));
+  for (const { name, cluster, group } of result.details.missedNodes)
+    context.note(
+      `Warning: The edits for \`${group}\` miss \`${name}\`, which is a node of \`${cluster}\` but not listed as one in the fleet file. Run \`pointsman init\` to add it, and edit again.\n`,
+    );
   if (!isRefused) return;
   if (output !== undefined)
     context.note(`Nothing was written to \`${output}\`, because an edit was refused.\n`);

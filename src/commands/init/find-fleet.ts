@@ -158,9 +158,11 @@ class Search {
 
   /** The neighbours of these hosts, excluding the hosts themselves. The machine of whoever runs `init` is no part of what a team shares. */
   strangers(machines: readonly Machine[] = this.machines): readonly Stranger[] {
-    const { isExported, logins } = this.#request;
-    const isOwn = ({ addresses, isGateway, isNextHop }: Stranger): boolean =>
-      !isGateway && !isNextHop && addresses.some(({ ip }) => logins.isHere(ip));
+    const { isExported, logins, known } = this.#request;
+    // The entry that a colleague's machine has already stays as it is, since only that machine could tell its routes.
+    const listed = known.hosts.find(({ name, ssh }) => name === known.operator && ssh === null)?.macs ?? [];
+    const isOwn = ({ mac, addresses, isGateway, isNextHop }: Stranger): boolean =>
+      !isGateway && !isNextHop && (listed.includes(mac) || addresses.some(({ ip }) => logins.isHere(ip)));
     return findStrangers(machines, this.#answered).filter((one) => !isExported(one) && !isOwn(one));
   }
 

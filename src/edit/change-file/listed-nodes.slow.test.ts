@@ -33,6 +33,14 @@ describe("A node that has joined", () => {
     },
   );
 
+  it("is named by `edit` too, since no later plan of the written files knows the group", async () => {
+    const words = ["edit", "--fleet", "pointsman.yaml", "--snapshot", "state", "--change", "change.yaml"];
+    const warn = async (nodes: readonly object[]) =>
+      (await runHere(writeCluster("cluster=c", nodes), words)).stderr;
+    expect(await warn([FIRST, SECOND, THIRD])).toContain("miss `n3`");
+    expect(await warn([FIRST, SECOND])).not.toContain("miss");
+  });
+
   it("is told apart from one with another name, and does not stop a change for single hosts", async () => {
     expect((await plan(writeCluster("cluster=c", [FIRST, SECOND]))).code).toBe(0);
     expect((await plan(writeCluster("[n1, n2]", [FIRST, SECOND, THIRD]))).code).toBe(0);

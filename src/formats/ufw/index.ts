@@ -7,6 +7,6 @@
  */
 
 export { parseUfwCommand } from "./parse-command.js";
-export { findUfwPaths, STOCK_UFW_SYSCTLS } from "./paths.js";
+export { findUfwPaths, STOCK_UFW_SYSCTLS, UFW_PATHS } from "./paths.js";
 export { readStoredUfw, readUfw } from "./read.js";
 export { countUfwRules, runUfw } from "./run-commands.js";

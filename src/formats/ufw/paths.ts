@@ -3,6 +3,9 @@ import { type ConfigurationTree, listEtcFolders } from "#model/index.js";
 const RULE_FILES = ["before", "user", "after"].flatMap((name) => [`ufw/${name}.rules`, `ufw/${name}6.rules`]);
 const FILES = ["ufw/ufw.conf", "default/ufw", "ufw/sysctl.conf", ...RULE_FILES];
 
+/** The files that ufw reads at its start. */
+export const UFW_PATHS: readonly string[] = FILES.map((name) => `/etc/${name}`);
+
 /** For each of ufw's paths on a host, where the config directory has that file or would have it. */
 export function findUfwPaths(
   host: Parameters<typeof listEtcFolders>[0],

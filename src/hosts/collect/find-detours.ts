@@ -32,7 +32,7 @@ interface Whereabouts {
 export function findDetours(
   lost: HostId,
   states: readonly Snapshot[],
-  operator: HostId | null,
+  thisMachine: HostId | null,
 ): readonly Detour[] {
   const others = [...(states[0]?.hosts.values() ?? [])].filter(
     (host) => host.id !== lost && !isUnread(host) && !isDevice(host),
@@ -44,7 +44,7 @@ export function findDetours(
     2 * Number(host.links.some(({ mac }) => mac !== null && cachedMacs.has(mac))) +
     Number(known.addresses.some((address) => findLeg(host, address) !== undefined));
   return others
-    .filter(({ id, addresses }) => id !== operator && addresses.length > 0)
+    .filter(({ id, addresses }) => id !== thisMachine && addresses.length > 0)
     .toSorted((one, other) => rank(other) - rank(one))
     .slice(0, known.addresses.length === 0 ? 0 : MAX_NEIGHBOURS)
     .flatMap((via) => detoursVia(via, known));

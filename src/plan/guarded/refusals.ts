@@ -1,3 +1,4 @@
+import { UFW_PATHS } from "#formats/ufw/index.js";
 import {
   type Activation,
   effectOfPath,
@@ -34,7 +35,7 @@ export function refuseHost(host: FleetHost): Obstacle | null {
 /** Why a guarded step cannot write or remove this file, or null. */
 export function refuseFile(host: FleetHost, file: RequestedFile): Obstacle | null {
   const { at, text, path, hasCommand = false } = file;
-  const found = refusePlace(host, at) ?? (text === null ? null : refuseText(path, text));
+  const found = refusePlace(host, at) ?? (text === null ? refuseRemoval(at) : refuseText(path, text));
   if (found !== null || hasCommand || hasTool(host, at)) return found;
   const effect = effectOfPath(at);
   const when =
@@ -42,6 +43,15 @@ export function refuseFile(host: FleetHost, file: RequestedFile): Obstacle | nul
   return {
     message: `No known tool activates \`${at}\`${when}.`,
     hint: "List it under `files` in a change file, with `activate: COMMAND`. If nothing has to run, write `activate: true`.",
+  };
+}
+
+/** A missing copy of one of ufw's files stands for the package's version, so no plan may take it for a wish to delete the file. */
+function refuseRemoval(at: string): Obstacle | null {
+  if (!UFW_PATHS.includes(at)) return null;
+  return {
+    message: `ufw does not start without \`${at}\`.`,
+    hint: "Keep the copy, and give it the text that the host should have.",
   };
 }
 

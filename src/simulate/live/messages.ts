@@ -11,10 +11,12 @@ const { unmodelled } = issuesOf("live");
 
 /** Messages for hosts and links that differ between live state and the fleet file; each returns one issue. */
 export const say = {
-  noState: unmodelled.located("no-state", ({ id, source }: FleetHost) => ({
+  noState: unmodelled.located("no-state", ({ id, source, isWorkstation }: FleetHost) => ({
     source,
     message: `\`${id}\` is in the fleet file, but missing from the snapshot.`,
-    hint: "Run `pointsman collect` when the host is reachable. Until then, results that depend on it are unknown.",
+    hint: isWorkstation
+      ? "It is a workstation, which only commands on it can read. Elsewhere, results that depend on it are unknown."
+      : "Run `pointsman collect` when the host is reachable. Until then, results that depend on it are unknown.",
   })),
   notOfFleet: unmodelled.located("not-of-fleet", (id: HostId) => ({
     source: null,

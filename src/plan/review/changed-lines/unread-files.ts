@@ -63,12 +63,13 @@ function listFiles(tree: ConfigurationTree): ReadonlySet<string> {
   const paths = listed.ok
     ? listed.value.filter((path) => !OF_TOOLS.test(path)).map((path) => path.normalize())
     : [];
-  const snapshots = new Set(
-    paths.flatMap((path) => /^(.+\/)hosts\/[^/]+\/addr\.json$/.exec(path)?.[1] ?? []),
-  );
-  const isOfSnapshot = (path: string): boolean =>
-    [...path.matchAll(/\//g)].some(({ index }) => snapshots.has(path.slice(0, index + 1)));
-  return new Set(paths.filter((path) => !isOfSnapshot(path)));
+  const outputs = new Set(paths.flatMap((path) => /^(.+\/)hosts\/[^/]+\/addr\.json$/.exec(path)?.[1] ?? []));
+  // A review marks its directory so.
+  for (const path of paths)
+    if (path.endsWith("/.gitignore") && textOf(tree, path) === "*\n") outputs.add(path.replace(/[^/]+$/, ""));
+  const isOutput = (path: string): boolean =>
+    [...path.matchAll(/\//g)].some(({ index }) => outputs.has(path.slice(0, index + 1)));
+  return new Set(paths.filter((path) => !isOutput(path)));
 }
 
 /** An oversized or unreadable file must not block a plan that does not need it. */
