@@ -13,6 +13,8 @@ export interface OtherFile {
   readonly isDrift: boolean;
   /** A commit that has the host's version, and that the checkout lacks. */
   readonly commit?: string;
+  /** The checkout has no copy, because the file was as its package brought it. So no plan can restore it. */
+  readonly wasStock?: true;
 }
 
 /** How the hosts' own config files compare with a checkout. */
@@ -31,9 +33,10 @@ export function nameOfDrift({ host, at }: OtherFile): string {
 }
 
 /** Says in one sentence how a file has drifted. */
-export function describeOtherFile({ host, path, at, change, commit }: OtherFile): string {
+export function describeOtherFile({ host, path, at, change, commit, wasStock }: OtherFile): string {
   if (commit !== undefined)
     return `\`${host}\` has \`${path}\` as in commit ${commit}, which the checkout lacks.`;
+  if (wasStock) return `\`${at}\` was changed on \`${host}\`, and the checkout has no copy of it.`;
   if (change === "extra") return `\`${at}\` was added on \`${host}\`, and the checkout lacks it.`;
   const verb = change === "missing" ? "removed" : "changed";
   return `\`${at}\` was ${verb} on \`${host}\`, so it differs from \`${path}\`.`;

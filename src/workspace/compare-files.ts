@@ -81,11 +81,14 @@ function listDifferences({ fleetFile, fleet, tree, snapshot }: WantedFiles): rea
   const held = listHeldFiles(snapshot, fleet);
   const applied = readAppliedFiles(snapshot);
   const shared = readSharedDigests(dirname(fleetFile));
-  // Once a host has had the checkout's version, no earlier one is an excuse.
-  const knownOf = (path: string, agreed?: string | null) =>
-    agreed === maskedDigest(tree, path)
-      ? [agreed]
-      : [shared[path], agreed].filter((digest) => digest !== undefined);
+  // Once a host has had the checkout's version, no earlier one is an excuse. That may have been in a colleague's run.
+  const knownOf = (path: string, agreed?: string | null) => {
+    const [wanted, known] = [
+      maskedDigest(tree, path),
+      [shared[path], agreed].filter((digest) => digest !== undefined),
+    ];
+    return known.includes(wanted) ? [wanted] : known;
+  };
   // Without a copy, the checkout says that a stock file is as it came. That is, unless someone has deleted the copy that `init` made.
   const counts = ({ isUnlisted, stock, path }: HeldFile): boolean =>
     !isUnlisted || (stock === "changed" && !(path in shared));
@@ -97,6 +100,7 @@ function listDifferences({ fleetFile, fleet, tree, snapshot }: WantedFiles): rea
         ...{ host: hostId(host), path, at, digest },
         known: known.length === 0 && stock === "unchanged" ? [digest] : known,
         ...((marks.hasOtherSecret || marks.isUnlisted) && { isDrift: true }),
+        ...(marks.isUnlisted && { wasStock: true }),
       };
     });
   // A login that may not read a file knows only what runs have written.

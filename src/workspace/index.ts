@@ -65,5 +65,5 @@ export { readSources } from "./read-sources.js";
 export { DIAGNOSIS_FILE } from "./snapshot-gaps.js";
 export { pathOnDisk } from "./stored-path.js";
 export { type FleetFromHere, isThisMachine, seenFromHere } from "./this-machine.js";
-export { describeCheckout, findCommit, openTree, placeOfTree } from "./tree-reference.js";
+export { describeCheckout, findCommit, listEditedFiles, openTree, placeOfTree } from "./tree-reference.js";
 export { findUndoneCommits, findUnreadHistory } from "./undone-commits.js";

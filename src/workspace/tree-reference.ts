@@ -32,9 +32,14 @@ export function findCommit(fleetFile: string | undefined, reference: string | un
 export function describeCheckout(fleetFile: string): string | null {
   const commit = findCommit(fleetFile, `${GIT}HEAD`);
   if (commit === null) return null;
-  const words = ["status", "--porcelain", "--untracked-files=no", "--", "."];
+  return listEditedFiles(fleetFile)?.length === 0 ? commit : `${commit}-dirty`;
+}
+
+/** The tracked files in a fleet file's directory that differ from the last commit, from the repository's root; null if git cannot tell. */
+export function listEditedFiles(fleetFile: string): readonly string[] | null {
+  const words = ["diff", "--name-only", "-z", "HEAD", "--", "."];
   const edits = attempt(() => ok(askGit(dirname(fleetFile), words)));
-  return edits.ok && edits.value.isDone && edits.value.output.length === 0 ? commit : `${commit}-dirty`;
+  return edits.ok && edits.value.isDone ? (edits.value.output.toString("utf8").match(/[^\0]+/g) ?? []) : null;
 }
 
 /** Resolves a directory name: relative to the working directory, else to the fleet file; the former if neither exists. */

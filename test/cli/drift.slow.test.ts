@@ -112,6 +112,10 @@ const DRIFTED: readonly (readonly [string, Site])[] = [
     { commits: [lan(), lan(1)], held: lan(), agreed: lan(1), found: lan() },
   ],
   [
+    "the version that this clone saw before a colleague's run",
+    { commits: [lan(), lan(1)], held: lan(), agreed: lan(), found: lan(1) },
+  ],
+  [
     "a commit that an old branch lacks",
     { commits: [lan(1), lan(2)], held: lan(2), agreed: lan(2), script: "git checkout -qb old HEAD~" },
   ],

@@ -54,7 +54,7 @@ export function renderStartNote(note: StartNote): string {
 }
 
 /** The note of a run, or null if it is missing or damaged: then how to reach the hosts must be given again. */
-export function readStartNote(folder: RunFolder): StartNote | null {
+export function readStartNote(folder: Pick<RunFolder, "path">): StartNote | null {
   return parseStored(startSchema, readRunFile(folder, START_NOTE));
 }
 

@@ -11,7 +11,7 @@ export const drift = defineRule({
 });
 
 function describe(file: OtherFile): Found {
-  const { host, path, change, isDrift, commit } = file;
+  const { host, path, change, isDrift, commit, wasStock } = file;
   const place = {
     host,
     source: change === "extra" ? null : { file: path, line: 1, column: 1 },
@@ -25,10 +25,13 @@ function describe(file: OtherFile): Found {
       wayOut: "Run `pointsman apply`.",
     };
   const keep = commit === undefined ? "run `pointsman sync`" : "merge that commit";
+  const restore = wasStock
+    ? "To drop it, put the package's version back on the host."
+    : `To restore the checkout's, run \`pointsman apply --accept ${nameOfDrift(file)}\`.`;
   return {
     ...place,
     severity: "error",
     message: describeOtherFile(file),
-    wayOut: `To keep the host's version, ${keep}. To restore the checkout's, run \`pointsman apply --accept ${nameOfDrift(file)}\`.`,
+    wayOut: `To keep the host's version, ${keep}. ${restore}`,
   };
 }

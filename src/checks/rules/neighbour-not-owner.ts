@@ -31,7 +31,9 @@ function check(input: CheckInput): readonly Found[] {
       );
       const macs = legs.map((leg) => (isUnknownMac(leg) ? null : leg.link.mac));
       const verdict = checkNeighbourMac(entry.mac, macs, () =>
-        members.some(({ link }) => link.mac === entry.mac),
+        members.some(
+          ({ host: other, link }) => link.mac === entry.mac && legs.every((leg) => leg.host !== other),
+        ),
       );
       const isWrong = verdict === "wrong" && !showsFormerOwner(input, entry, members);
       return isWrong ? [describe(host, entry, legs, members)] : [];

@@ -152,7 +152,9 @@ async function begin(
     ? ok([])
     : await saveSnapshots(probed, hosts, waived);
   if (!saved.ok) return saved;
-  const isOff = checks.some(({ name, waivers }) => name === "baseline" && waivers !== undefined);
+  const isOff = checks.some(
+    ({ name, outcome, waivers }) => name === "baseline" && (outcome === "warning" || waivers !== undefined),
+  );
   const { program, notes } =
     isOff || request.skippedChecks.includes("baseline")
       ? await excuseBaseline(probed, hosts.measure)

@@ -1,3 +1,4 @@
+import type { Fleet } from "#model/index.js";
 import { fewQuoted, shellQuote } from "#model/text/index.js";
 import { listWritten, type ReadPlan } from "#plan/file/index.js";
 import {
@@ -61,9 +62,15 @@ function withAgreedAtStart({ read, fleetFile }: EndedRun, files: readonly HeldFi
 }
 
 /** Says which hosts lack the change of a run, and how they get it. */
-export function describeLeftOut({ read, end }: Pick<EndedRun, "read" | "end">): readonly string[] {
+export function describeLeftOut({
+  read,
+  end,
+  fleet,
+}: Pick<EndedRun, "read" | "end"> & { readonly fleet: Fleet }): readonly string[] {
   const { plan } = read;
-  const hosts = (plan.down ?? []).filter(({ isLeftOut }) => isLeftOut);
+  const hosts = (plan.down ?? []).filter(
+    ({ host, isLeftOut }) => isLeftOut && fleet.hosts.some(({ id }) => id === host),
+  );
   if (end === "before" || hosts.length === 0) return [];
   const names = fewQuoted(hosts.map(({ host }) => host));
   const back = hosts.length === 1 ? "it is back" : "they are back";

@@ -2,6 +2,7 @@ import { relative } from "node:path";
 import type { FleetChange } from "#hosts/discover/index.js";
 import { plural, shellQuote } from "#model/text/index.js";
 import { type TextStyle, wrap } from "#output/results/index.js";
+import { listEditedFiles, SHARED_FINDINGS } from "#workspace/index.js";
 import type { MovedLogin } from "./follow-addresses.js";
 import { describeLeftOut } from "./left-behind.js";
 import type { SyncRequest, SyncResult } from "./sync.js";
@@ -96,11 +97,14 @@ function describeFiles({ folder }: SyncRequest, { files, isWritten }: SyncResult
 }
 
 /** The operator's own edits are never taken out of the checkout. */
-function describeOwnEdits({ read: { plan }, end }: SyncRequest): readonly string[] {
+function describeOwnEdits({ read: { plan }, end, fleetFile }: SyncRequest): readonly string[] {
+  const edited = listEditedFiles(fleetFile);
+  if (edited?.length === 1 && edited[0]?.endsWith(SHARED_FINDINGS))
+    return [`Next: Commit \`${SHARED_FINDINGS}\`. It tells your colleagues' clones what the hosts have now.`];
   if (!plan.from.startsWith("git:") || plan.to !== ".") return [];
+  if (end === "after")
+    return edited?.length === 0 ? [] : ["Next: Commit your edits, so that the next plan starts from them."];
   return [
-    end === "after"
-      ? "Next: Commit your edits, so that the next plan starts from them."
-      : "Next: Your edits are still in your checkout. Correct them, or drop them with `git restore` or `git revert`.",
+    "Next: Your edits are still in your checkout. Correct them, or drop them with `git restore` or `git revert`.",
   ];
 }

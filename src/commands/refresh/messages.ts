@@ -18,6 +18,6 @@ export const say = {
     hint: "Run `pointsman init` to add them, then run the same command again.",
   })),
   newNodes: (names: readonly string[]): string =>
-    `Warning: The change leaves out nodes that are in the cluster but not in the fleet file: ${fewQuoted(names)}. To add them, run \`pointsman init\`.\n`,
+    `Warning: The cluster has nodes that the fleet file lacks: ${fewQuoted(names)}. To add them, run \`pointsman init\`.\n`,
   saved: (directory: string): string => `Saved the hosts' state as \`${directory}\`.\n`,
 } as const;

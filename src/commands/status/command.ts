@@ -1,6 +1,12 @@
 import type { Command } from "commander";
 import type { RunStatus } from "#apply/engine/index.js";
-import { attemptRun, type FetchRequest, fetchHistory, fetchRun } from "#apply/prepare/index.js";
+import {
+  attemptRun,
+  type FetchRequest,
+  fetchHistory,
+  fetchRun,
+  readStartNote,
+} from "#apply/prepare/index.js";
 import {
   renderAudit,
   renderRunList,
@@ -77,6 +83,6 @@ async function showList(
 }
 
 function render(status: RunStatus, { audit, json }: StatusOptions, context: CommandContext): string {
-  if (audit === true) return renderAudit(status.entries);
+  if (audit === true) return renderAudit(status.entries, readStartNote({ path: status.folder })?.about);
   return json === true ? renderStatusJson(status) : renderStatus(status, context.style);
 }

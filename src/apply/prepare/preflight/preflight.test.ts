@@ -551,3 +551,24 @@ it("The findings of a check are joined by outcome, worst first", async () => {
     ].map((finding) => ({ name: "quorums", ...finding })),
   );
 });
+
+it.each([
+  ["a laptop that no host reaches stops no run", "other", [], "warning"],
+  ["a laptop that one host still reaches does", "other", ["h2"], "failed"],
+  ["a router does", "router", [], "failed"],
+])("A silent device: %s", async (_, role, reaching, outcome) => {
+  const cells = ["h1", "h2"].map(
+    (from): Cell => ({ from: hostId(from), to: "10.0.0.9", expected: "delivered" }),
+  );
+  const said = await inspection("baseline", {
+    fleet: fleetOf(`{ role: ${role}, device: { links: { lan: [10.0.0.9/24] } } }`),
+    program: program({ baseline: cells }),
+    measure: async (asked) =>
+      asked.map((cell) => ({
+        cell,
+        observed: reaching.some((host) => host === cell.from) ? "delivered" : "lost",
+        why: "",
+      })),
+  });
+  expect(said).toEqual([expect.stringMatching(`^${outcome}: `)]);
+});

@@ -74,7 +74,7 @@ function namesIn(folder: string): readonly string[] {
 }
 
 /** One of the run's own files, or null where it is not there. */
-export function readRunFile(folder: RunFolder, name: string): string | null {
+export function readRunFile(folder: Pick<RunFolder, "path">, name: string): string | null {
   return unlessMissing(() => readFileSync(join(folder.path, name), "utf8"));
 }
 

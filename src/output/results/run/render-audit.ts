@@ -2,7 +2,10 @@ import { type JournalEntry, OUTCOME_WORDS } from "#apply/engine/index.js";
 import { describeEntry } from "./describe-entry.js";
 
 /** A run's journal as a Markdown audit trail: who did what, when, to which plan, and the result of each action. */
-export function renderAudit(entries: readonly JournalEntry[]): string {
+export function renderAudit(
+  entries: readonly JournalEntry[],
+  about?: { readonly summary: string; readonly commit: string | null },
+): string {
   const begin = entries.find((entry) => entry.kind === "begin");
   const end = entries.findLast((entry) => entry.kind === "end");
   const last = entries.at(-1);
@@ -18,6 +21,9 @@ export function renderAudit(entries: readonly JournalEntry[]): string {
           "| what | |",
           "| --- | --- |",
           `| fleet | ${cell(begin.program.fleet)} |`,
+          ...(about
+            ? [`| change | ${cell(about.summary)} |`, `| commit | ${cell(about.commit ?? "none")} |`]
+            : []),
           `| plan | \`${begin.program.planDigest}\` |`,
           `| strategy | ${begin.program.strategy} |`,
           `| by | ${cell([...people].join(", "))} |`,

@@ -158,6 +158,8 @@ export const say = {
   consoleHint: "In case SSH fails, add `console: TEXT` with each host's location or BMC address.",
   consoles: "Every changed host has a console listed.",
   noFleet: "Some pre-flight checks were skipped because they need the fleet file (`--fleet FILE`).",
+  devicesOff: (names: readonly string[]): string =>
+    `No host reaches ${quoted(names)} now, so the gates do without ${names.length === 1 ? "that device" : "those devices"}.`,
   disagrees: (differing: number, cells: number, first: string): string =>
     `Current connectivity differs from the plan in ${differing} of ${plural(cells, "probe")}: ${clause(first)}.`,
   disagreesHint:
