@@ -31,7 +31,7 @@ report_held() { # TOOL FILE DIFFERENCES
 
 # netplan's daemon reads generated files. They are generated once more, elsewhere, and compared with those in use.
 unloaded_by_netplan() {
-  local generator folder file used
+  local generator folder file used tried
   used=$(grep -rhs '^NETWORK_FILE=.*/10-netplan-' "$NETWORKD_STATE/links" | cut -d = -f 2 && active_profiles | sed -n 's/^[^:]*:\(.*\/netplan-\)/\1/p')
   [ -n "$used" ] || return 0
   [ -n "$(find -L /etc/netplan /run/netplan /lib/netplan -name '*.yaml' -newer "$(first "$used")")" ] || return 0
@@ -44,6 +44,9 @@ unloaded_by_netplan() {
   "$generator" --root-dir "$scratch" >/dev/null || return 0
   say "$used" | sort -u | while IFS= read -r file; do
     if [ -e "$file" ] && [ -e "$scratch$file" ]; then compare_generated "$file" "$scratch$file"; fi
+  done
+  for file in $(say "$used" | grep '[.]network$'); do
+    [ ! -e "$file" ] || [ ! -e "$scratch$file" ] || cmp -s "$file" "$scratch$file" || { try_second_networkd "$scratch$N" && break; }
   done
 }
 compare_generated() { # OLD NEW
@@ -72,14 +75,20 @@ unloaded_by_networkd() {
   [ -n "$(find -L /etc/systemd/network "$N" -type f ! -name '*pointsman*' -newer "$scratch")" ] || return 0
   compare_with_second_networkd
 }
-compare_with_second_networkd() {
-  local daemon=networkd links link live tried
-  links=$(daemon_links)
-  tried=$(for link in $links; do describe_link "$link"; done | POINTSMAN_SCRATCH=1 unshare -n -m /bin/sh "$0" unloaded)
+# Reports the links that networkd would give up, and sets tried to the state of the rest. Files in directory $1 replace the generated ones.
+try_second_networkd() {
+  local daemon=networkd link
+  tried=$(for link in $(daemon_links); do describe_link "$link"; done | POINTSMAN_SCRATCH=1 POINTSMAN_GENERATED=$1 unshare -n -m /bin/sh "$0" unloaded)
   for link in $(say "$tried" | sed -n "s/^refused$TAB//p"); do
     is_failed "$link" || say "unloaded${TAB}networkd$TAB$(real_file_of "$link")$TAB$link${TAB}refused$TAB-"
   done
   tried=$(say "$tried" | grep -v "^refused$TAB")
+  return 0
+}
+compare_with_second_networkd() {
+  local daemon=networkd links link live tried
+  links=$(daemon_links)
+  try_second_networkd ''
   live=$(held_by_kernel "$links" networkd && sysctls_of_files "$links" && held_by_networkd "$links")
   # Without an index, the links count as the same.
   live=$(say "$live" | grep -v "${TAB}link${TAB}index$TAB")
@@ -128,6 +137,7 @@ try_networkd() {
   [ ! -d /run/dbus ] || mount -t tmpfs tmpfs /run/dbus || return
   mkdir "$NETWORKD_STATE/network" && { [ ! -d "$N" ] || cp -pR "$N/." "$NETWORKD_STATE/network/"; } || return
   mkdir -p "$N" && mount --bind "$NETWORKD_STATE/network" "$N" || return
+  [ -z "${POINTSMAN_GENERATED:-}" ] || cp -pR "$POINTSMAN_GENERATED/." "$N/" || return
   printf '[Match]\nName=pointsman*\n[Link]\nUnmanaged=yes\n' >"$N/00-0pointsman.network"
   # Nobody answers here, so networkd is spared the wait for duplicates, leases and routers, and can report when it is done.
   for link in all default; do say 0 >"/proc/sys/net/ipv6/conf/$link/accept_dad"; done

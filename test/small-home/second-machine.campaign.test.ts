@@ -152,7 +152,10 @@ describe("A colleague in another subnet, with a clone and a login,", { timeout: 
       expect(code, text).toBe(0);
     }
     const apply = ["apply", "--change", "change.json", "--yes", "--log-watch", "0", ...UNREAD];
-    writeFileSync(join(clone, "change.json"), "version: 1\nchanges: [{ hosts: [n1, n2, n3], prefix: 26 }]\n");
+    writeFileSync(
+      join(clone, "change.json"),
+      "version: 1\nchanges: [{ hosts: n1, routes: [10.7.0.90/32 via 10.7.0.13] }]\n",
+    );
     expect(await at(...apply)).toEqual([3, expect.stringContaining("desk")]);
     writeFileSync(join(clone, "change.json"), `version: 1\nchanges: [${WIDER}]\n`);
     expect(await at(...apply)).toEqual([0, expect.stringContaining("Done")]);
