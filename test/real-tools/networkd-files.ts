@@ -94,6 +94,12 @@ function addressing(random: Random, index: number): string {
       0.1,
       `[Network]\n${pick(random, ["IPForward=yes", "IPForward=ipv6", "IPv4Forwarding=yes", "IPMasquerade=ipv4"])}`,
     ],
+    [0.2, `[Route]\nDestination=default\nGateway=${net}.252\nMetric=${200 + index}`],
+    [0.2, route(5, `Source=${pick(random, ["default", `${net}.0/24`])}`)],
+    [
+      0.2,
+      `[RoutingPolicyRule]\nPriority=20${index}\n${pick(random, ["To=default", "From=all", "FirewallMark=010"])}`,
+    ],
     [0.2, "[Network]\nDNS=10.0.0.53\nLLDP=no\nIPv6AcceptRA=no\n[Unknown]\nKey=1"],
   ]);
 }

@@ -33,7 +33,7 @@ export const ADDRESS_KEYS = {
 export const ROUTE_KEYS = {
   harmless:
     wordSet(`InitialCongestionWindow InitialAdvertisedReceiveWindow QuickAck FastOpenNoCookie TTLPropagate TCPAdvertisedMaximumSegmentSize
-    TCPCongestionControlAlgorithm TCPRetransmissionTimeoutSec HopLimit IPv6Preference Source`),
+    TCPCongestionControlAlgorithm TCPRetransmissionTimeoutSec HopLimit IPv6Preference`),
   unmodelled: wordSet("NextHop"),
 } as const;
 

@@ -211,6 +211,10 @@ describe("what networkd ignores", () => {
     ['[Network]|Address="10.0.0.1/24"|Address=10.0.0.1/24 # lan', ["wrong-value", "wrong-value"]],
     ["[Address]|Address=10.0.0.1/24|Scope=bad", ["wrong-value"]],
     ["[Route]|Destination=10.0.0.0/8|Metric=x", ["wrong-value"]],
+    ["[Route]|Destination=default", ["wrong-value"]],
+    ["[Route]|Destination=10.0.0.0/8|Source=default", ["wrong-value"]],
+    ["[RoutingPolicyRule]|To=default|[RoutingPolicyRule]|From=all", ["wrong-value", "wrong-value"]],
+    ["[RoutingPolicyRule]|FirewallMark=08", ["wrong-value"]],
     [
       "[Link]|ActivationPolicy=down|ARP=yes|[Network]|Address=10.0.0.1/24|Gateway=10.0.0.2|[Bridge]|Isolated=no",
       [],
@@ -218,6 +222,11 @@ describe("what networkd ignores", () => {
   ])("gives no address or route, and makes nothing unknown: %s", (lines, expected) => {
     const { host, codes } = boot(eth0(lines));
     expect([addresses(host), routes(host), host.unmodelled, codes]).toEqual([[], [], [], expected]);
+  });
+
+  it("is not a route whose networks are written as prefixes", () => {
+    const { host, codes } = boot(eth0("[Route]|Destination=0.0.0.0/0|Source=10.0.0.0/24"));
+    expect([routes(host).length, codes]).toEqual([1, []]);
   });
 
   it("is reported with the no-break space that causes it", () => {

@@ -1,3 +1,4 @@
+import { parseUnsigned } from "#formats/reading/index.js";
 import { wordsOf } from "#formats/systemd/index.js";
 import type { Documents, LinkDocument, NetdevDocument, UnitSurroundings } from "./document.js";
 import { DAEMON_FILE } from "./files.js";
@@ -10,7 +11,6 @@ import {
   joinedSettings,
   type NetworkdFile,
   type OpenFile,
-  readNumber,
   type Settings,
   takeAll,
   takeBoolean,
@@ -65,7 +65,7 @@ function takeTables(daemon: Settings | null): ReadonlyMap<string, number> {
   return new Map(
     pairs.flatMap(({ value }) => {
       const [name = "", number = ""] = value.split(":");
-      const table = readNumber(number);
+      const table = parseUnsigned(number);
       return table === null || table === 0 ? [] : [[name, table] as const];
     }),
   );

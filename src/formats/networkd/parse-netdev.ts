@@ -1,6 +1,7 @@
+import { parseNetworkText } from "#formats/reading/index.js";
 import { type DeclaredRoute, type Placed, readBoolean, VXLAN_PORT } from "#formats/systemd/index.js";
 import { BOND_MODES, type LinkType } from "#model/index.js";
-import { mac, parseIPv4, parseIpPrefix } from "#model/ip/index.js";
+import { mac, parseIPv4 } from "#model/ip/index.js";
 import type { NetdevDocument, NetdevOwn } from "./document.js";
 import { NETDEV_SECTIONS, OTHER_KINDS, STACKED_KINDS } from "./known-keys.js";
 import { say } from "./messages.js";
@@ -193,7 +194,7 @@ function parsePeerRoutes(file: OpenFile): readonly DeclaredRoute[] {
     return takeAll(table === null ? null : peer, "AllowedIPs").flatMap(({ value, source }) =>
       value
         .split(/[\s,]+/)
-        .flatMap((word) => parseIpPrefix(word) ?? [])
+        .flatMap((word) => parseNetworkText(word) ?? [])
         .map((destination) => ({ destination, table, metric, source })),
     );
   });

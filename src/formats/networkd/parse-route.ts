@@ -1,4 +1,11 @@
-import { familyOfText, hasNoLink, onlyIn, readIn } from "#formats/reading/index.js";
+import {
+  familyOfText,
+  hasNoLink,
+  onlyIn,
+  parseNetworkText,
+  parseUnsigned,
+  readIn,
+} from "#formats/reading/index.js";
 import type { DeclaredRoute } from "#formats/systemd/index.js";
 import { linkName, type NextHop, ROUTE_TYPES, routeMtuIssue } from "#model/index.js";
 import {
@@ -12,7 +19,6 @@ import {
   ipv4,
   isZeroIp,
   parseIp,
-  parseIpPrefix,
   prefix,
 } from "#model/ip/index.js";
 import { ROUTE_KEYS } from "./known-keys.js";
@@ -23,7 +29,6 @@ import { takeTable } from "./parse-table.js";
 import {
   closeSettings,
   type OpenFile,
-  readNumber,
   type Settings,
   takeBoolean,
   takeChoice,
@@ -89,7 +94,7 @@ function parseRoute(settings: Settings, family: Family, hasAddress: boolean): De
   const gateway = takeGateway(settings, family);
   const route: DeclaredRoute = {
     destination:
-      takeParsed(settings, "Destination", `an ${family.name} network`, parseIpPrefix)?.value ??
+      takeParsed(settings, "Destination", `an ${family.name} network`, parseNetworkText)?.value ??
       defaultPrefix(family),
     gateway,
     isOnlink: takeOnlink(settings) ?? (gateway !== null && !hasAddress),
@@ -105,17 +110,17 @@ function parseRoute(settings: Settings, family: Family, hasAddress: boolean): De
     source: settings.source,
   };
   const whole = withHops(route, settings);
-  if (family === IPV6) reportSource(settings);
+  takeSource(settings, family);
   const mtu = takeText(settings, "MTUBytes");
   if (mtu !== null) settings.issues.push(routeMtuIssue("networkd", mtu.value, mtu.source));
   closeSettings(settings, ROUTE_KEYS);
   return isUsable(settings, whole) ? whole : null;
 }
 
-/** An IPv6 route may be for some sources only. */
-function reportSource(settings: Settings): void {
-  const from = takeText(settings, "Source");
-  if (from !== null && from.value !== "::/0")
+/** An IPv6 route may be for some sources only. The kernel ignores that for IPv4, but networkd still needs a valid network. */
+function takeSource(settings: Settings, family: Family): void {
+  const from = takeParsed(settings, "Source", `an ${family.name} network`, onlyIn(family, parseNetworkText));
+  if (family === IPV6 && from !== null && from.value.length > 0)
     settings.issues.push(say.unmodelledKey(from.source, "Route", "Source"));
 }
 
@@ -144,7 +149,7 @@ const PROTOCOLS: ReadonlyMap<number, string> = new Map([
 ]);
 
 function readProtocol(text: string): string | null {
-  const number = readNumber(text);
+  const number = parseUnsigned(text);
   if (number === null) return [...PROTOCOLS.values()].find((name) => name === text) ?? null;
   return number > 255 ? null : (PROTOCOLS.get(number) ?? String(number));
 }

@@ -1,7 +1,14 @@
-import { familyOfText, issueIn, onlyIn, parseMark, readIn } from "#formats/reading/index.js";
+import {
+  familyOfText,
+  issueIn,
+  onlyIn,
+  parseMark,
+  parseNetworkText,
+  readIn,
+} from "#formats/reading/index.js";
 import type { DeclaredRule, UnrankedRule } from "#formats/systemd/index.js";
 import { linkName, MAIN_TABLE, type Rule } from "#model/index.js";
-import { FAMILIES, type Family, IPV6, parseIpPrefix } from "#model/ip/index.js";
+import { FAMILIES, type Family, IPV6 } from "#model/ip/index.js";
 import { NO_KEYS } from "./known-keys.js";
 import { say } from "./messages.js";
 import { takeTable } from "./parse-table.js";
@@ -49,8 +56,11 @@ function parseRule(settings: Settings, family: Family): UnrankedRule | null {
     priority: takeNumber(settings, "Priority")?.value ?? null,
     isInverted: takeBoolean(settings, "InvertRule")?.value ?? false,
     from:
-      takeParsed(settings, "From", `an ${family.name} network`, onlyIn(family, parseIpPrefix))?.value ?? null,
-    to: takeParsed(settings, "To", `an ${family.name} network`, onlyIn(family, parseIpPrefix))?.value ?? null,
+      takeParsed(settings, "From", `an ${family.name} network`, onlyIn(family, parseNetworkText))?.value ??
+      null,
+    to:
+      takeParsed(settings, "To", `an ${family.name} network`, onlyIn(family, parseNetworkText))?.value ??
+      null,
     incoming: takeLink(settings, "IncomingInterface"),
     outgoing: takeLink(settings, "OutgoingInterface"),
     mark: takeParsed(settings, "FirewallMark", "a mark such as `7` or `7/255`", parseMark)?.value ?? null,

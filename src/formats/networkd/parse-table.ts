@@ -1,15 +1,15 @@
-import { MAX_U32, parseTableName } from "#formats/reading/index.js";
+import { parseTableName, parseUnsigned } from "#formats/reading/index.js";
 import type { Placed } from "#formats/systemd/index.js";
 import { say } from "./messages.js";
-import { readNumber, type Settings, takeParsed, takeText } from "./settings.js";
+import { type Settings, takeParsed, takeText } from "./settings.js";
 
 /** Reads a routing table by number, by a name built into networkd, or by a name from networkd.conf(5). */
 export function takeTable(settings: Settings | null, key: string): Placed<number> | null {
   const text = takeText(settings, key);
   if (settings === null || text === null) return null;
   const read = (name: string): number | null => {
-    const number = readNumber(name);
-    if (number !== null) return number > 0 && number <= MAX_U32 ? number : null;
+    const number = parseUnsigned(name);
+    if (number !== null) return number > 0 ? number : null;
     return parseTableName(name) ?? settings.tables?.get(name) ?? null;
   };
   if (settings.tables !== null || !/^[a-z]/i.test(text.value) || read(text.value) !== null)

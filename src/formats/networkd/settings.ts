@@ -1,4 +1,4 @@
-import { MAX_U32 } from "#formats/reading/index.js";
+import { MAX_U32, parseUnsigned } from "#formats/reading/index.js";
 import {
   type Placed,
   readBoolean,
@@ -117,12 +117,6 @@ export function takeChoice<T extends string>(
   return takeParsed(settings, key, expected, (text) => words.find((word) => word === text) ?? null);
 }
 
-/** Reads a number as strtoul(3) does with base 0: `010` is 8. */
-export function readNumber(text: string): number | null {
-  if (/^0[0-7]{1,11}$/.test(text)) return Number.parseInt(text, 8);
-  return /^(?:0x[0-9a-f]{1,8}|0|[1-9]\d{0,9})$/i.test(text) ? Number(text) : null;
-}
-
 /** Reads a whole number of `min` to `max`. */
 export function takeNumber(
   settings: Settings | null,
@@ -131,7 +125,7 @@ export function takeNumber(
   max = MAX_U32,
 ): Placed<number> | null {
   return takeParsed(settings, key, `a number from ${min} to ${max}`, (text) => {
-    const value = readNumber(text);
+    const value = parseUnsigned(text);
     return value !== null && value >= min && value <= max ? value : null;
   });
 }

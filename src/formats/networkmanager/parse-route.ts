@@ -1,4 +1,4 @@
-import { parseIpOf, parseRouteType, parseScope, parseUnsigned, readIn } from "#formats/reading/index.js";
+import { MAX_U32, parseIpOf, parseRouteType, parseScope, readIn } from "#formats/reading/index.js";
 import { type Issue, routeMtuIssue } from "#model/index.js";
 import { familyOf, IPV6, type Ip, prefix } from "#model/ip/index.js";
 import { say } from "./messages.js";
@@ -6,7 +6,7 @@ import type { ListItem } from "./parse-list.js";
 import type { ProfileRoute } from "./profile.js";
 import { type Setting, textOf } from "./settings.js";
 
-const isNumber = (text: string): boolean => /^\d+$/.test(text) && parseUnsigned(text) !== null;
+const isNumber = (text: string): boolean => /^\d+$/.test(text) && Number(text) <= MAX_U32;
 const isBoolean = (text: string): boolean => /^(?:true|yes|on|1|false|no|off|0)$/i.test(text);
 const NUMBERS = /^(?:table|tos|scope|weight|mtu|advmss|cwnd|initcwnd|initrwnd|window|rto_min)$/;
 const OTHERS = /^(?:onlink|quickack|lock-.*|src|from|type)$/;

@@ -21,10 +21,10 @@ import { familyOfText } from "./families.js";
 /** The largest metric, table, priority and mark. */
 export const MAX_U32 = 0xffffffff;
 
-/** Reads a decimal or `0x` number of 32 bits, or null. */
+/** Reads a number of 32 bits as strtoul(3) does with base 0, which `ip`, systemd and netifd use: `010` is 8. Null for any other text. */
 export function parseUnsigned(text: string): number | null {
-  if (!/^(?:0x[0-9a-f]{1,8}|\d{1,10})$/i.test(text)) return null;
-  const value = Number(text);
+  if (!/^(?:0x[0-9a-f]{1,8}|0[0-7]{0,11}|[1-9]\d{0,9})$/i.test(text)) return null;
+  const value = /^0\d/.test(text) ? Number.parseInt(text, 8) : Number(text);
   return value <= MAX_U32 ? value : null;
 }
 
@@ -86,7 +86,7 @@ export function parseAddressText(text: string): Cidr | null {
   return parseIpCidr(text.includes("/") ? text : `${text}/${familyOfText(text).bits}`);
 }
 
-/** The same as a network, with its host bits cleared. */
+/** The same as a network, with its host bits cleared. `default` is none: only `ip` and netplan have that word. */
 export function parseNetworkText(text: string): Prefix | null {
   const cidr = parseAddressText(text);
   return cidr === null ? null : prefix(cidr.address, cidr.length);

@@ -62,12 +62,17 @@ function rangeFacts(section: UciSection): string {
 function addRange({ section, server, length }: Pool, draft: ConfigurationDraft): void {
   const bounds = boundsOf(section);
   const dotted = parseIPv4(bounds.start);
-  const start = dotted === null ? parseUnsigned(bounds.start) : hostPart(dotted, length);
-  const limit = parseUnsigned(bounds.limit);
+  const start = dotted === null ? parseBound(bounds.start) : hostPart(dotted, length);
+  const limit = parseBound(bounds.limit);
   const range = start === null || limit === null ? null : rangeOf({ ...server, length }, start, limit);
   const { source } = optionValue(section, "start") ?? section;
   if (range === null) draft.issues.push(say.badRange(source, section, rangeFacts(section)));
   else draft.dhcpRanges.push({ ...range, link: server.link, source });
+}
+
+/** A script reads these, not netifd. Its releases differ on a leading zero, which is taken for padding. */
+function parseBound(text: string): number | null {
+  return parseUnsigned(text.replace(/^0+(?=\d)/, ""));
 }
 
 /** The arithmetic of OpenWrt's ipcalc.sh: the range excludes the network and broadcast addresses and, at its ends, the server. */
