@@ -54,7 +54,7 @@ function findEntryFiles(tree: ConfigurationTree, path: string): readonly string[
 function filesOf(tree: ConfigurationTree, folder: string, endings: readonly string[]): readonly string[] {
   const wanted = endings.filter((ending) => /^\*./.test(ending)).map((ending) => ending.slice(1));
   const unwanted = endings.filter((ending) => /^[^*]/.test(ending));
-  return filesIn(tree, folder, /(?:^|\/)(?!\.|#[^/]*#$)[^/]*[^/~]$/).filter(
+  return filesIn(tree, folder, /(?:^|\/)(?!#[^/]*#$)[^/]*[^/~]$/).filter(
     (file) =>
       (wanted.length === 0 || wanted.some((end) => file.endsWith(end))) &&
       !unwanted.some((end) => file.endsWith(end)),

@@ -1,4 +1,4 @@
-import { filesIn } from "#formats/reading/index.js";
+import { allFilesIn, filesIn } from "#formats/reading/index.js";
 import { type ConfigurationTree, DISTRIBUTIONS, NODE_PROGRAM_PATTERN, NODE_PROGRAMS } from "#model/index.js";
 
 /** One node's files by kind, each list in the order in which k3s or systemd reads it. */
@@ -14,7 +14,7 @@ export interface FileText {
   readonly text: string;
 }
 
-/** k3s accepts both extensions, case-insensitively; pkg/configfilearg/parser.go (dotDFiles). */
+/** For drop-ins, also hidden ones, k3s accepts both extensions in any case; pkg/configfilearg/parser.go (dotDFiles). */
 const YAML = /\.ya?ml$/i;
 
 const UNIT_BELOW_ROOT = /^(|.*?\/)(?:etc|lib|usr\/lib|usr\/local\/lib)\/systemd\/system\/[^/]+$/;
@@ -24,19 +24,36 @@ export function findFiles(tree: ConfigurationTree, path: string): FoundFiles {
   const text = tree.read(path);
   if (text !== null) return fileWithDropIns(tree, path, text);
   const folder = path.replace(/\/+$/, "");
-  if (/\.ya?ml\.d$/.test(folder)) return { yaml: filesIn(tree, folder, YAML), unit: [], environment: [] };
+  if (/\.ya?ml\.d$/.test(folder)) return { yaml: allFilesIn(tree, folder, YAML), unit: [], environment: [] };
   const files = tree.list(path).map((file) => ({ file, name: nameBelow(folder, file) }));
   const named = (pattern: RegExp): readonly string[] =>
     files.filter(({ name }) => pattern.test(name)).map(({ file }) => file);
   const [unit] = named(new RegExp(String.raw`^${NODE_PROGRAM_PATTERN}[^/]*\.service$`));
   return {
-    yaml: [...named(/^config\.ya?ml$/), ...named(/^config\.ya?ml\.d\/[^/]+\.ya?ml$/i).toSorted()],
+    yaml: [
+      ...named(/^config\.yaml$/),
+      ...named(/^config\.yaml\.d\/[^/]+$/)
+        .filter((file) => YAML.test(file))
+        .toSorted(),
+    ],
     unit:
       unit === undefined
-        ? named(new RegExp(String.raw`^${NODE_PROGRAM_PATTERN}[^/]*\.service\.d/[^/]+\.conf$`)).toSorted()
+        ? named(
+            new RegExp(String.raw`^${NODE_PROGRAM_PATTERN}[^/]*\.service\.d/[^./][^/]*\.conf$`),
+          ).toSorted()
         : [unit, ...filesIn(tree, `${unit}.d`, /\.conf$/)],
     environment: named(new RegExp(String.raw`^${NODE_PROGRAM_PATTERN}[^/]*\.env$`)),
   };
+}
+
+/** The files in a directory that look like settings of k3s, but that it reads only if `--config` names them. */
+export function findMisnamedFiles(tree: ConfigurationTree, path: string): readonly string[] {
+  if (tree.read(path) !== null) return [];
+  const folder = path.replace(/\/+$/, "");
+  return tree
+    .list(path)
+    .filter((file) => /^config\.ya?ml(?:\.d\/[^/]+\.ya?ml)?$/i.test(nameBelow(folder, file)))
+    .filter((file) => !nameBelow(folder, file).startsWith("config.yaml"));
 }
 
 /**
@@ -70,7 +87,7 @@ export function dropInFor(unit: string): { readonly file: string; readonly onHos
 
 /** A configuration file, if it is there, and its drop-ins. */
 export function withDropIns(tree: ConfigurationTree, path: string): readonly string[] {
-  return [...(tree.read(path) === null ? [] : [path]), ...filesIn(tree, `${path}.d`, YAML)];
+  return [...(tree.read(path) === null ? [] : [path]), ...allFilesIn(tree, `${path}.d`, YAML)];
 }
 
 /** The last component of a path. */

@@ -9,6 +9,10 @@ export const say = {
     message: `No k3s \`config.yaml\` or systemd unit at \`${path}\`.`,
     hint: "Fix the path in the fleet file.",
   })),
+  ignoredFile: warning("ignored-file", (file: string) => ({
+    message: `k3s skips \`${file}\`: without \`--config\`, it reads only \`config.yaml\` and the files in \`config.yaml.d\`.`,
+    hint: "Rename it. If k3s is started with `--config`, list the file itself in the fleet file.",
+  })),
   yamlSyntax: error("yaml-syntax", (message: string) => ({
     message,
     hint: "Fix the file. Until then, k3s does not start.",

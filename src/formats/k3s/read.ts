@@ -1,5 +1,5 @@
 import { findConfigFile, listHarmlessFlags, readK3sValues } from "#formats/commands/index.js";
-import { MAX_ISSUES } from "#formats/reading/index.js";
+import { MAX_ISSUES, startOf } from "#formats/reading/index.js";
 import {
   type ConfigurationTree,
   emptyConfiguration,
@@ -14,6 +14,7 @@ import {
   type FileText,
   type FoundFiles,
   findFiles,
+  findMisnamedFiles,
   nameOf,
   placesOf,
   withDropIns,
@@ -65,10 +66,11 @@ export function readK3s(tree: ConfigurationTree, path: string): HostConfiguratio
   const node = readNode(tree, path);
   const { files, unit, unreadConfig, loadedFiles } = node;
   const first = files.yaml[0] ?? files.unit[0] ?? files.environment[0];
-  if (first === undefined) {
-    const issue = say.missingFile({ file: path, line: 1, column: 1 }, path);
-    return { ...emptyConfiguration(), issues: [issue] };
-  }
+  const skipped = findMisnamedFiles(tree, path)
+    .filter((file) => !files.yaml.includes(file))
+    .map((file) => say.ignoredFile(startOf(file), file));
+  if (first === undefined)
+    return { ...emptyConfiguration(), issues: [say.missingFile(startOf(path), path), ...skipped] };
   const settings = readSettings(files.yaml.map((file) => textOf(tree, file)));
   const given = [...settings.values, ...unit.values];
   const defaults = unit.environment.filter(({ key }) => !given.some((value) => value.key === key));
@@ -86,7 +88,12 @@ export function readK3s(tree: ConfigurationTree, path: string): HostConfiguratio
     ...emptyConfiguration(),
     k3s: settings.lateSans === null ? k3s : { ...k3s, lateSans: settings.lateSans },
     ...(loadedFiles.size === 0 ? {} : { loadedFiles }),
-    issues: [...[...settings.issues, ...unit.issues].slice(0, MAX_ISSUES), ...missing, ...read.issues],
+    issues: [
+      ...[...settings.issues, ...unit.issues].slice(0, MAX_ISSUES),
+      ...missing,
+      ...skipped,
+      ...read.issues,
+    ],
   };
 }
 

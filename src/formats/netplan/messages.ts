@@ -14,6 +14,10 @@ export const say = {
     message: `No netplan file or directory of \`*.yaml\` files at \`${path}\`.`,
     hint: "Fix the path in the fleet file.",
   })),
+  ignoredFile: warning("ignored-file", (name: string) => ({
+    message: `netplan skips \`${name}\`: it reads only names that end in \`.yaml\` and do not start with a dot.`,
+    hint: "To use the file, rename it. Otherwise move it out of the directory.",
+  })),
   yamlSyntax: error("yaml-syntax", (message: string) => ({
     message,
     hint: "Fix the syntax. Until then, netplan cannot read the file.",

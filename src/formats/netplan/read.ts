@@ -1,4 +1,4 @@
-import { cutIssues, filesIn, startOf } from "#formats/reading/index.js";
+import { allFilesIn, baseName, cutIssues, filesIn, startOf } from "#formats/reading/index.js";
 import {
   type ConfigurationTree,
   emptyConfiguration,
@@ -11,6 +11,9 @@ import { say } from "./messages.js";
 import { nameDevices } from "./names.js";
 import { parseNetplan } from "./parse.js";
 
+/** Any name of a YAML file, but for those that macOS (`._`) and Emacs (`.#`) leave beside one. */
+const MEANT_FOR_NETPLAN = /(?:^|\/)(?!\.[_#])[^/]+\.ya?ml$/i;
+
 /**
  * Reads a netplan file, or all `*.yaml` in a directory merged in name order as netplan-generate(8) does, and returns their effect on a
  * cold boot.
@@ -19,12 +22,13 @@ import { parseNetplan } from "./parse.js";
  */
 export function readNetplan(tree: ConfigurationTree, path: string): HostConfiguration {
   const files = filesAt(tree, path);
-  if (files.length === 0) {
-    const issue = say.missingFile(startOf(path), path);
-    return { ...emptyConfiguration(), issues: [issue] };
-  }
+  const skipped = (files[0] === path ? [] : allFilesIn(tree, path, MEANT_FOR_NETPLAN))
+    .filter((file) => !files.includes(file))
+    .map((file) => say.ignoredFile(startOf(file), baseName(file)));
+  if (files.length === 0)
+    return { ...emptyConfiguration(), issues: [say.missingFile(startOf(path), path), ...skipped] };
   const converted = convertNetplan(parseNetplan(tree, files), tree.host);
-  return { ...converted, issues: cutIssues(converted.issues, say.tooMany) };
+  return { ...converted, issues: cutIssues([...converted.issues, ...skipped], say.tooMany) };
 }
 
 /** The MAC addresses by which these files find a host's NICs, keyed by the NIC that each is taken for. */

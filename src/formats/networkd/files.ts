@@ -12,7 +12,7 @@ export const DAEMON_FILE = "networkd.conf";
 /** The files at a path, sorted by base name; empty if there are none. */
 export function findFiles(tree: ConfigurationTree, path: string): readonly string[] {
   if (tree.read(path) !== null) return [path];
-  const units = filesIn(tree, path, SUFFIX).filter((file) => !baseName(file).startsWith("."));
+  const units = filesIn(tree, path, SUFFIX);
   return units.length === 0 ? [] : [...units, ...findDaemonFile(tree, path.replace(/\/+$/, ""))];
 }
 

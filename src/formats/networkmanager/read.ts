@@ -1,4 +1,4 @@
-import { baseName, cutIssues, filesIn, startOf } from "#formats/reading/index.js";
+import { allFilesIn, baseName, cutIssues, startOf } from "#formats/reading/index.js";
 import type { ConfigurationTree, HostConfiguration, Issue, ManagedLink } from "#model/index.js";
 import { convertProfiles } from "./convert.js";
 import { convertDns } from "./convert-dns.js";
@@ -46,7 +46,7 @@ export function readManagedLinks(tree: ConfigurationTree, path: string): readonl
 export function openProfiles(tree: ConfigurationTree, path: string): Profiles {
   const issues: Issue[] = [];
   const isFolder = tree.read(path) === null;
-  const paths = isFolder ? filesIn(tree, path, /./) : [path];
+  const paths = isFolder ? allFilesIn(tree, path, /./) : [path];
   if (paths.length === 0) issues.push(say.missingFile(startOf(path), path));
   const files = paths.flatMap((file) => {
     const name = baseName(file);

@@ -25,7 +25,7 @@ export {
   parseIpOf,
   readIn,
 } from "./families.js";
-export { baseName, filesIn } from "./files.js";
+export { allFilesIn, baseName, filesIn } from "./files.js";
 export { isPattern, matchesGlob } from "./glob.js";
 export { cutIssues, MAX_ISSUES, printable, startOf } from "./issues.js";
 export { matchPorts, type PortMatch } from "./match-ports.js";

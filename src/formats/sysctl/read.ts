@@ -48,7 +48,7 @@ export function readSysctlFiles(tree: ConfigurationTree, etc: string): HostConfi
 
 /** The lines of all files, in boot order. systemd reads sysctl.conf through the link `99-sysctl.conf`, and OpenWrt reads it last. */
 export function listSettings(tree: ConfigurationTree, etc: string): readonly WrittenStatement[] {
-  const files = filesIn(tree, `${etc}/sysctl.d`, /\/[^./][^/]*\.conf$/);
+  const files = filesIn(tree, `${etc}/sysctl.d`, /\.conf$/);
   const early = files.filter((file) => tree.host?.os === "openwrt" || baseName(file) < "99-sysctl.conf");
   return files
     .toSpliced(early.length, 0, `${etc}/sysctl.conf`)

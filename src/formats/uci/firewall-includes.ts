@@ -8,7 +8,7 @@ import {
   sayOfRules,
   unreadTarget,
 } from "#formats/netfilter/index.js";
-import { baseName } from "#formats/reading/index.js";
+import { baseName, filesIn } from "#formats/reading/index.js";
 import { type ConfigurationTree, isAtLeast } from "#model/index.js";
 import { type Family, IPV4 } from "#model/ip/index.js";
 import { isFalse, isTrue, type UciSection } from "./document.js";
@@ -50,7 +50,7 @@ export function includeOthers(includes: Includes): void {
     else if (textOf(section, "type") !== "nftables") includeScript(draft, script);
     else includeTables(draft, script, textOf(section, "position"));
   }
-  for (const file of tree.list(`${etcOf(includes)}nftables.d`).filter((path) => path.endsWith(".nft"))) {
+  for (const file of filesIn(tree, `${etcOf(includes)}nftables.d`, /\.nft$/)) {
     const script = open(includes, `/etc/nftables.d/${baseName(file)}`);
     if (script !== null) includeTables(draft, script, "table");
   }

@@ -1,5 +1,5 @@
 import { CONFIG_FORMATS } from "#formats/index.js";
-import { baseName, filesIn } from "#formats/reading/index.js";
+import { allFilesIn, baseName, filesIn } from "#formats/reading/index.js";
 import { ROUTE_SOURCE } from "#formats/routing/index.js";
 import { findUnsupportedSetting, isUnsupportedFile } from "#formats/unsupported/index.js";
 import {
@@ -160,7 +160,7 @@ function splitUnits(
   const paths = group.map(({ path }) => path);
   if (!`/${folder}`.includes("/etc/") && areRivals(tree, group)) return paths.map((path) => [path]);
   const isMixed =
-    FORMAT_FACTS[group[0].dialect].signs?.readsAnyName && filesIn(tree, folder, /./).length > paths.length;
+    FORMAT_FACTS[group[0].dialect].signs?.readsAnyName && allFilesIn(tree, folder, /./).length > paths.length;
   return [isMixed ? paths : [folder]];
 }
 

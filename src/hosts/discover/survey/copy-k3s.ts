@@ -18,5 +18,6 @@ named=$(grep -h '^[^#]' /dev/null $units $variables 2>/dev/null | awk '{ gsub(/[
   for (at = 1; at <= NF; last = $(at++)) if (last ~ /^(--config|-c|K3S_CONFIG_FILE)$/ && $at ~ "^/[A-Za-z0-9_./-]+[.]ya?ml$") print $at }')
 for config in $(printf '%s\n' ${programPaths("configDir", "/config.yaml").join(" ")} $named | sort -u); do
   copy "$config" "$config".d/*.[yY][aA][mM][lL] "$config".d/*.[yY][mM][lL]
+  copy "$config".d/.*.[yY][aA][mM][lL] "$config".d/.*.[yY][mM][lL]
 done
 `;
