@@ -124,8 +124,13 @@ function convertConfiguration(
   return LISTED_FORMATS.flatMap((dialect) => {
     const path = entry[dialect];
     const at = entry.at === undefined ? {} : { at: entry.at };
-    return path === undefined ? [] : [{ dialect, path, ...at, source }];
+    return path === undefined ? [] : [{ dialect, path: plainPath(path), ...at, source }];
   });
+}
+
+/** A path as file trees list it: without `./` and doubled slashes. */
+function plainPath(path: string): string {
+  return path.replace(/(?<=^|\/)(?:\.(?:\/|$)|\/)+/g, "") || ".";
 }
 
 /** k3s is the default, so its files have no mark. */
