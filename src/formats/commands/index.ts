@@ -11,4 +11,5 @@ export { familyOfCommand, parseIpCommand } from "./ip-command.js";
 export { type K3sFlagWord, type K3sValue, readK3sCommand } from "./k3s-command.js";
 export { findConfigFile, listHarmlessFlags, readK3sFlags, readK3sValues } from "./k3s-flags.js";
 export { HARMLESS_K3S_FLAGS, isK3sFlag, KEPT_K3S_FLAGS } from "./k3s-known-flags.js";
+export { checkK3sServer } from "./k3s-server.js";
 export { isFilterCommand } from "./packet-filter-command.js";

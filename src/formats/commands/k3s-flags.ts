@@ -21,6 +21,7 @@ import {
   MODELLED_K3S_FLAGS,
 } from "./k3s-known-flags.js";
 import { say } from "./k3s-messages.js";
+import { checkK3sServer } from "./k3s-server.js";
 
 /** The settings on a k3s command line, and the parts that are not understood. */
 export interface K3sFlags {
@@ -60,8 +61,10 @@ export function readK3sValues(
   const settings = command.values.filter(({ key }) => !HARMLESS_K3S_FLAGS.has(key));
   const unknown = settings.filter((each) => each.unknownBecause !== undefined);
   const known = settings.filter((each) => each.unknownBecause === undefined);
+  const server = checkK3sServer(last(known, "server"));
   const issues = [
     ...command.issues,
+    ...server.issues,
     ...unknown.filter(isOfNetwork).map(say.unknownValue),
     ...settings
       .filter(({ key, value }) => UNMODELLED_FLAGS.has(key) && value !== "false")
@@ -82,7 +85,7 @@ export function readK3sValues(
       otherSettings: settings.filter(({ key }) => KEPT_K3S_FLAGS.has(key)).map(asWritten),
       dualStack: findDualStack(known).map(asWritten),
       opaque: settings.filter(isOpaque).map((each) => opaqueSetting(nameOf(each), each.value, each.source)),
-      unread: [...command.unread, ...unknown.filter(mayNameAddress).map(asUnread)],
+      unread: [...command.unread, ...server.unread, ...unknown.filter(mayNameAddress).map(asUnread)],
     }),
     ...placeFlags(known),
     ...(unknownSan && { unknownSan: unknownSan.source }),

@@ -1,4 +1,4 @@
-import type { Issue } from "#model/index.js";
+import type { Issue, Source } from "#model/index.js";
 import type { K3sValue } from "./k3s-command.js";
 
 /** These name addresses but do not affect routing: only a plan that removes addresses or restarts the node needs their values. */
@@ -25,6 +25,13 @@ export const say = {
       message: `Expected the flannel backend \`vxlan\`, \`host-gw\`, \`wireguard-native\` or \`none\`, found \`${setting.value}\`.`,
       hint: "Use one of these backends. With any other, results for the pod network are unknown.",
     }),
+  badServer: (source: Source, found: string): Issue => ({
+    code: "k3s/bad-server",
+    severity: "warning",
+    source,
+    message: `Expected a URL that starts with \`https://\` for \`--server\`, found \`${found}\`.`,
+    hint: "Write it like `https://10.0.0.1:6443`. Until then, the node cannot join its cluster when it starts.",
+  }),
   unreadableValue: (setting: K3sValue, part: string): Issue =>
     issue("k3s/unreadable-value", setting, {
       message: `Expected an address or network for \`--${setting.key}\`, found \`${part}\`.`,

@@ -277,3 +277,14 @@ describe("readK3s: a systemd unit", () => {
     expect(issues(unit(text))).toEqual([expect.stringContaining(expected)]);
   });
 });
+
+it.each([
+  ["10.0.0.1:6443", ["k3s/bad-server"]],
+  ["http://10.0.0.1:6443", ["k3s/bad-server"]],
+  ["“https://10.0.0.1:6443”", ["k3s/bad-server"]],
+  ["https://10.0.0.1:6443", []],
+  ["https://k3s.lan", []],
+  ['""', []],
+])("takes only a URL with `https://` for the server: %s", (server, codes) => {
+  expect(yaml(`server: ${server}\n`).issues.map(({ code }) => code)).toEqual(codes);
+});

@@ -1,4 +1,10 @@
-import { findConfigFile, type K3sFlagWord, readK3sCommand, readK3sFlags } from "#formats/commands/index.js";
+import {
+  checkK3sServer,
+  findConfigFile,
+  type K3sFlagWord,
+  readK3sCommand,
+  readK3sFlags,
+} from "#formats/commands/index.js";
 import { readK3s } from "#formats/k3s/index.js";
 import { expandVariables } from "#formats/systemd/index.js";
 import {
@@ -45,12 +51,14 @@ export function convertK3s(
   issues.push(...read.issues, ...(file?.issues ?? []));
   const address = child(fact, "serverAddr");
   const server = readText(address);
+  const checked = checkK3sServer(address && { value: server ?? "", source: address.source });
+  issues.push(...checked.issues);
   const k3s: K3sConfiguration = {
     ...read.k3s,
     role: read.k3s.role ?? (enable === null ? null : "server"),
     ...(address === null || server === null || server === "" ? {} : { server, serverSource: address.source }),
     isClusterInit: read.k3s.isClusterInit || readBoolean(child(fact, "clusterInit")) === true,
-    ...k3sLists({ unread: [...(read.k3s.unread ?? []), ...findUnread(start, address)] }),
+    ...k3sLists({ unread: [...(read.k3s.unread ?? []), ...checked.unread, ...findUnread(start, address)] }),
     start,
     source: fact.source,
   };

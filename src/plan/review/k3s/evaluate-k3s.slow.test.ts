@@ -162,6 +162,8 @@ describe("settings that cannot be read", () => {
     ["`OPTS`", agent("EnvironmentFile=-/etc/default/k3s", `${AGENT} -s ${URL} $OPTS`)],
     ["`IP`", agent(`${AGENT} -s ${URL} --node-ip \${IP}`)],
     ["`URL`", agent(`${AGENT} --server=\${URL}`)],
+    ["not a URL", agent(`${AGENT} --server=10.1.0.1:6443`)],
+    ["`http://10.2.0.1:6443`", nixos('serverAddr = "http://10.1.0.1:6443";')],
     ["`ARG`", agent(`${AGENT} -s ${URL} --kubelet-arg \${ARG}`)],
     ["`K3S_URL`", agent("EnvironmentFile=-/etc/systemd/system/k3s-agent.service.env", AGENT)],
     ["`/etc/k3s/agent.yaml`", agent(`${AGENT} --config /etc/k3s/agent.yaml`)],
