@@ -18,6 +18,7 @@ export {
   EXPECTED_VALUES,
   showValue,
 } from "./messages.js";
+export { nearest } from "./nearest.js";
 export { parseChecked, parseDestination, parseNetwork } from "./network-text.js";
 export { limitIssues, type ParsedDocument, parseDocument } from "./parse-document.js";
 export type { DocumentKind } from "./schema-issues.js";

@@ -92,10 +92,13 @@ export const say = {
     message: `Unknown section type \`${section.type}\`. netifd ignores it.`,
     hint: "Check the spelling. If other software reads this section, its effect is not modelled.",
   })),
-  unknownOption: warning("unknown-option", (section: UciSection, option: string) => ({
-    message: `Unknown option \`${option}\` in \`${labelOf(section)}\`. netifd ignores it.`,
-    hint: "Check the spelling.",
-  })),
+  unknownOption: warning(
+    "unknown-option",
+    (section: UciSection, { name, meant }: { name: string; meant: string | null }, program: string) => ({
+      message: `Unknown option \`${name}\` in \`${labelOf(section)}\`. ${program} ignores it.`,
+      hint: meant === null ? "Check the spelling." : `Did you mean \`${meant}\`?`,
+    }),
+  ),
   unmodelledOption: unmodelled.located(
     "unmodelled-option",
     (section: UciSection, option: string, value: UciValue) => ({

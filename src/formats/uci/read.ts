@@ -8,8 +8,10 @@ import { convertDhcp } from "./dhcp.js";
 import type { ServerAddress } from "./dhcp-pools.js";
 import { siblingOf, type UciDocument } from "./document.js";
 import { convertFirewall } from "./firewall.js";
+import { OF_DHCP, OF_FIREWALL } from "./known-options.js";
 import { say } from "./messages.js";
 import { asNetifdReads } from "./network-file.js";
+import { withUnknownOptions } from "./options.js";
 import { parseUci } from "./parse.js";
 
 /**
@@ -28,9 +30,9 @@ export function readUci(tree: ConfigurationTree, path: string): HostConfiguratio
     case "network":
       return convertNetwork(asNetifdReads(document, tree), tree);
     case "dhcp":
-      return readDhcp(tree, document);
+      return readDhcp(tree, withUnknownOptions(document, OF_DHCP));
     case "firewall":
-      return readFirewall(tree, document);
+      return readFirewall(tree, withUnknownOptions(document, OF_FIREWALL));
     case null:
       return { ...emptyConfiguration(), issues: [...document.issues, say.unknownFile(path)] };
   }

@@ -278,7 +278,7 @@ config route
 
   it.each([
     ["config route\noption target 10.0.0.0/8\noption interface gone\n", ["uci/route-interface"]],
-    ["config route\noption test 1\n", ["uci/missing-option"]],
+    ["config route\noption test 1\n", ["uci/missing-option", "uci/unknown-option"]],
     [
       "config interface g\noption proto static\noption ipaddr 10.9.9.9/24\noption disabled 1\n",
       ["uci/not-at-boot"],
