@@ -5,12 +5,11 @@ import {
   isPair,
   isScalar,
   type Pair,
-  parseDocument,
   type Scalar,
   type YAMLMap,
   type YAMLSeq,
 } from "yaml";
-import { parseYaml } from "#formats/yaml/index.js";
+import { composeYaml, parseYaml } from "#formats/yaml/index.js";
 import { memoized } from "#model/index.js";
 import { parseIPv6Cidr } from "#model/ip/index.js";
 import { insertLines, lineAt, lineOf, markLength, removeLines, type Splice, type TextFile } from "./text.js";
@@ -23,8 +22,7 @@ export interface YamlFile extends TextFile {
 /** Opens a text that the reader can read, to edit it; null for any other. */
 export function openYaml(path: string, text: string): YamlFile | null {
   if (parseYaml(text, path).tree === null) return null;
-  const { contents } = parseDocument(text, { schema: "failsafe", uniqueKeys: false });
-  return { path, text, root: contents };
+  return { path, text, root: composeYaml(text)?.document?.contents };
 }
 
 const pairsByKey = memoized(

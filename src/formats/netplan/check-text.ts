@@ -1,4 +1,4 @@
-import { Lexer } from "yaml";
+import { lexLoosely } from "#formats/yaml/index.js";
 import type { Source } from "#model/index.js";
 import { type Evaluator, report } from "./evaluate.js";
 import { say } from "./messages.js";
@@ -44,7 +44,7 @@ function findTab(text: string): number {
     keyColumn: 0,
   };
   let isScalar = false;
-  for (const token of new Lexer().lex(text)) {
+  for (const token of lexLoosely(text)) {
     const column = scan.offset - scan.lineStart;
     const isBlank = !isScalar && /^[ \t]/.test(token);
     const tab = isBlank && scan.isIndent && scan.depth === 0 ? token.indexOf("\t") : -1;

@@ -194,6 +194,12 @@ describe("editNetplan", () => {
       ],
     },
     {
+      name: "edits a list in brackets whose items are not indented",
+      text: "network:\n  ethernets:\n    eth0:\n      addresses: [\n      10.0.0.5/24\n      ]\n",
+      edits: [ask.add("eth0", "10.1.0.5/24")],
+      lines: ["-      10.0.0.5/24", "+      10.0.0.5/24, 10.1.0.5/24"],
+    },
+    {
       name: "keeps the line breaks of DOS",
       text: SERVER.replaceAll("\n", "\r\n"),
       edits: [ask.mtu("lan0", 9000), ask.add("lan0", "10.30.0.2/24")],

@@ -6,8 +6,9 @@
  * Law: never throws and takes bounded time on any text; aliases share a budget, so a bomb is reported instead of exhausting memory.
  */
 
+export { lexLoosely } from "./lex-loosely.js";
 export { resolveMergeKeys } from "./merge-keys.js";
-export { parseYaml } from "./parse-yaml.js";
+export { composeYaml, parseYaml } from "./parse-yaml.js";
 export {
   entryOf,
   type YamlEntry,

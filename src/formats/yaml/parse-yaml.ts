@@ -1,5 +1,6 @@
-import { Composer, type CST, Lexer, LineCounter, Parser } from "yaml";
+import { Composer, type CST, type Document, Lexer, LineCounter, Parser, type YAMLError } from "yaml";
 import { buildTree } from "./build-tree.js";
+import { lexLoosely } from "./lex-loosely.js";
 import { parseSimpleYaml } from "./parse-simple.js";
 import type { YamlProblem, YamlText } from "./yaml-tree.js";
 
@@ -27,20 +28,14 @@ export function parseYaml(text: string, file: string): YamlText {
 
 /** The same, but always with the full parser. */
 export function parseAnyYaml(text: string, file: string): YamlText {
-  const lines = new LineCounter();
-  const tokens = parseTokens(text, lines);
-  if (tokens === null || tokens.some((token) => depthOf(token) > MAX_DEPTH)) {
-    return tooLarge(file, `The YAML has more than ${MAX_DEPTH} levels of nesting`);
-  }
-  const composer = new Composer({ schema: "failsafe", uniqueKeys: false, stringKeys: false });
-  const [document] = composer.compose(tokens, false, text.length);
+  const composed = composeYaml(text);
+  if (composed === null) return tooLarge(file, `The YAML has more than ${MAX_DEPTH} levels of nesting`);
+  const { document, errors, tokens, lines } = composed;
   if (document === undefined) return { tree: null, problems: [] };
   const sourceAt = (offset: number): { file: string; line: number; column: number } => {
     const { line, col } = lines.linePos(offset);
     return { file, line: Math.max(line, 1), column: Math.max(col, 1) };
   };
-  // libyaml and its port to Go take `[a]#comment`.
-  const errors = document.errors.filter(({ message }) => !message.startsWith("Comments must be separated"));
   const problems: YamlProblem[] = errors.slice(0, 1).map((error) => ({
     kind: "syntax",
     message: `YAML syntax error: ${firstLine(error.message)}`,
@@ -54,12 +49,39 @@ export function parseAnyYaml(text: string, file: string): YamlText {
   return next === undefined ? built : { ...built, nextDocument: sourceAt(next.offset) };
 }
 
+/** The first document of a text, with the range of each node. */
+interface ComposedYaml {
+  readonly document: Document.Parsed | undefined;
+  readonly errors: readonly YAMLError[];
+  readonly tokens: readonly CST.Token[];
+  readonly lines: LineCounter;
+}
+
+/** Null if the text is nested too deeply. Errors are those of the strict lexer, which finds the line of a bracket that is never closed. */
+export function composeYaml(text: string): ComposedYaml | null {
+  const strict = compose(new Lexer().lex(text), text.length);
+  if (strict === null || strict.errors.length === 0) return strict;
+  const loose = compose(lexLoosely(text), text.length);
+  return loose?.errors.length === 0 ? loose : strict;
+}
+
+function compose(lexemes: Iterable<string>, length: number): ComposedYaml | null {
+  const lines = new LineCounter();
+  const tokens = parseTokens(lexemes, lines);
+  if (tokens === null || tokens.some((token) => depthOf(token) > MAX_DEPTH)) return null;
+  const composer = new Composer({ schema: "failsafe", uniqueKeys: false, stringKeys: false });
+  const [document] = composer.compose(tokens, false, length);
+  // libyaml and its port to Go take `[a]#comment`.
+  const errors = document?.errors.filter(({ message }) => !message.startsWith("Comments must be separated"));
+  return { document, errors: errors ?? [], tokens, lines };
+}
+
 /** The parser's tokens; returns null as soon as nesting is far too deep, before that consumes memory. */
-function parseTokens(text: string, lines: LineCounter): readonly CST.Token[] | null {
+function parseTokens(lexemes: Iterable<string>, lines: LineCounter): readonly CST.Token[] | null {
   const parser = new Parser(lines.addNewLine);
   const tokens: CST.Token[] = [];
   lines.addNewLine(0);
-  for (const lexeme of new Lexer().lex(text)) {
+  for (const lexeme of lexemes) {
     tokens.push(...parser.next(lexeme));
     if (parser.stack.length > 4 * MAX_DEPTH) return null;
   }

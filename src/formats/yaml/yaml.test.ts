@@ -50,6 +50,15 @@ describe("parseYaml", () => {
     expect(problemsOf("a: [1, 2\nb: 3\n")[0]).toMatch(/^2:1 syntax: YAML syntax error: /);
   });
 
+  it.each([
+    ["a list", "a:\n  b: [\n  1,\n  2\n  ]\n  c: 3\n", ["1", "2"]],
+    ["a list at the margin", "a:\n  b: [\n1, # one\n2\n]\n  c: 3\n", ["1", "2"]],
+    ["a mapping", "a:\n  b: {\n  d: [1\n  ]\n}\n  c: 3\n", { d: ["1"] }],
+    ["quotes", 'a:\n  b: "1\n2"\n  c: 3\n', "1 2"],
+  ])("allows any indentation inside %s, as libyaml does", (_, text, b) => {
+    expect(plain(parseYaml(text, "f.yaml").tree)).toEqual({ a: { b, c: "3" } });
+  });
+
   it("keeps the later of two equal keys and reports it", () => {
     expect(plain(parseYaml("a: 1\na: 2\n", "f.yaml").tree)).toEqual({ a: "2" });
     expect(problemsOf("a: 1\na: 2\n")).toEqual(["2:1 duplicate: Duplicate key `a`"]);
