@@ -104,8 +104,8 @@ function editNames(
 
 const HOSTS = "/etc/hosts";
 
-/** An address that another host takes over is left alone: the service may be meant to stay at it. */
-function findMoves(aims: readonly HostAim[]): ReadonlyMap<Ip, Ip> {
+/** The renumbered addresses. One that another host takes over is left alone: the service may be meant to stay at it. */
+export function findMoves(aims: readonly HostAim[]): ReadonlyMap<Ip, Ip> {
   const gone = givenUp(aims);
   const moves = aims.flatMap(({ addresses }) =>
     addresses.flatMap(({ ip, was }) => (was === null ? [] : [[was.ip, ip] as const])),

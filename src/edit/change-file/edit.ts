@@ -34,7 +34,7 @@ import {
 import { changeDevices } from "./device-aims.js";
 import { editHosts, type FileTools, type HostEdits } from "./edit-hosts.js";
 import type { EditedFleet, EditedHost, FileEdit } from "./edit-result.js";
-import { editSettings } from "./edit-settings.js";
+import { editSettings, findMoves } from "./edit-settings.js";
 import { findHostEdits } from "./find-edits.js";
 import { grantChange } from "./grant-change.js";
 import type { FileInPlace, SourceFiles } from "./granting.js";
@@ -149,7 +149,8 @@ function editTree(opened: Opened): Result<EditedFleet, Failure> {
   // A refused host uses no new router, and its refusal is the cause.
   if (fleets.issues.length > 0 && refused.size === 0)
     return err(failureOfIssues(change.withEntries(fleets.issues), ""));
-  proveEdits(tree, edited, { aims: granted.aims, before: before.value.configurations, wanted, read });
+  const moves = findMoves(granted.aims);
+  proveEdits(tree, edited, { aims: granted.aims, before: before.value.configurations, wanted, read, moves });
   const settings = editSettings(granted, tree, edited, opened);
   const unchecked = findUncheckedHosts(tree, edited, { aims: granted.aims, read });
   const caveats = noteUnchecked(unchecked);

@@ -1,6 +1,7 @@
 import { compareEdited, type FactDifference, splitEdits } from "#formats/editing/index.js";
 import type { ConfigurationTree, HostConfiguration, HostId } from "#model/index.js";
 import { isUnreadModule, overlayTree } from "#model/index.js";
+import { formatIp, type Ip } from "#model/ip/index.js";
 import { type FileReader, readHost, recordingTree } from "#simulate/boot/index.js";
 import type { EditedTexts, HostEdits } from "./edit-hosts.js";
 import type { HostAim } from "./host-aim.js";
@@ -12,12 +13,14 @@ const MOST_TOLD = 4;
 /** The hosts' previous configurations and the requested edits. */
 interface Asked {
   /** Their configurations include the changes to VLANs, bonds and bridges, which are already checked. */
-  readonly aims: readonly Pick<HostAim, "host" | "configuration">[];
+  readonly aims: readonly (Pick<HostAim, "host" | "configuration"> & Partial<Pick<HostAim, "dns">>)[];
   readonly before: ReadonlyMap<HostId, HostConfiguration>;
   readonly wanted: readonly HostEdits[];
   readonly read: FileReader;
   /** Whether every host must keep the DNS settings and sysctls that were not requested. */
   readonly comparesSettings?: boolean;
+  /** The renumbered addresses. A DNS server at one of them may follow it. */
+  readonly moves?: ReadonlyMap<Ip, Ip>;
 }
 
 /**
@@ -40,7 +43,7 @@ function proveHost(
   edited: EditedTexts,
   given: Asked & { readonly aim: Asked["aims"][number]; readonly asked: HostEdits["edits"] },
 ): boolean {
-  const { aim, asked, read, comparesSettings = false } = given;
+  const { aim, asked, read, comparesSettings = false, moves = new Map() } = given;
   const { host } = aim;
   const before = given.before.get(host.id);
   if (before === undefined || host.configuration.length === 0) return true;
@@ -48,9 +51,13 @@ function proveHost(
   const after = readHost(host, recording, read);
   const isRefused = edited.refusals.some((each) => each.host === host.id);
   const edits = isRefused ? [] : asked;
-  const differences = describeDifferences(
-    compareEdited(isRefused ? before : aim.configuration, edits, after, { comparesSettings }),
-  );
+  const expected = isRefused ? before : aim.configuration;
+  const differences = describeDifferences([
+    ...compareEdited(expected, edits, after, { comparesSettings }),
+    ...(comparesSettings || aim.dns?.some(({ servers }) => servers !== null)
+      ? []
+      : findMovedServers(expected, after, moves)),
+  ]);
   if (differences.length === 0) return true;
   // A deleted file is only opened in the old file tree.
   const old = recordingTree(tree);
@@ -68,6 +75,23 @@ function proveHost(
     edited.editors.delete(path);
   }
   return paths.length === 0;
+}
+
+/**
+ * The DNS servers that were replaced although nobody asked for it, as when one variable of Nix also names the gateway. Servers that
+ * only come or go do so with their interface.
+ */
+function findMovedServers(
+  before: HostConfiguration,
+  after: HostConfiguration,
+  moves: ReadonlyMap<Ip, Ip>,
+): readonly FactDifference[] {
+  const serversOf = ({ dns = [] }: HostConfiguration): readonly Ip[] =>
+    dns.flatMap(({ servers }) => servers.map(({ ip }) => moves.get(ip) ?? ip));
+  const [old, young] = [serversOf(before), serversOf(after)];
+  return [...new Set(old.length === young.length ? old : [])]
+    .filter((ip) => !young.includes(ip))
+    .map((ip) => ({ kind: "missing", about: "edit", text: `DNS server ${formatIp(ip)}` }));
 }
 
 /**

@@ -201,6 +201,28 @@ const MODULES = {
   ...{ "a.nix": moduleAt("10.0.0.1"), "b.nix": moduleAt("10.0.0.2"), "common.nix": common("10.0.0.1") },
 };
 
+describe("a variable of Nix that also names the DNS server", () => {
+  const moduleOf = (server: string, own = "10.0.0.3", gw = "10.0.0.1"): Files => ({
+    "a.nix": `let own = "${own}"; gw = "${gw}"; in {
+  networking.interfaces.e0.ipv4.addresses = [ { address = own; prefixLength = 24; } ];
+  networking.defaultGateway = gw;
+  networking.nameservers = [ ${server} ];
+}\n`,
+  });
+  const runWith = (server: string, keys: string): Files =>
+    run({ ...fleetOf({ a: "nixos: a.nix" }), ...moduleOf(server) }, keys);
+
+  it("is not edited for a new gateway, unlike one that does not", () => {
+    const change = "hosts: a, gateway: 10.0.0.254";
+    expect(runWith("gw", change)).toEqual({ refused: expect.stringContaining("DNS server 10.0.0.1") });
+    expect(runWith("own", change)).toEqual(moduleOf("own", "10.0.0.3", "10.0.0.254"));
+  });
+
+  it("is edited if the server itself is renumbered", () => {
+    expect(runWith("own", "renumber: { a: 10.0.0.7 }")).toEqual(moduleOf("own", "10.0.0.7"));
+  });
+});
+
 describe("sysctls", () => {
   const OWN = "a/etc/sysctl.d/zz-pointsman.conf";
 

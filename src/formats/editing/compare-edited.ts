@@ -71,8 +71,8 @@ interface Matching {
  * unconstrained (an unspecified route metric, the link of a route with a gateway, the MTU of a stacked link). Empty if the two are
  * equivalent.
  *
- * @param comparesSettings whether DNS and stated sysctls count. Other edits may take them along, as when one variable names both the
- * gateway and the DNS server. The plan then guards those lines.
+ * @param comparesSettings whether DNS and stated sysctls count. Other edits may take them along, as when one variable names both an
+ * address that is renumbered and the DNS server.
  */
 export function compareEdited(
   before: HostConfiguration,

@@ -112,6 +112,7 @@ export {
   setKeys,
   writtenLines,
 } from "./sections.js";
+export { separatingAliases } from "./separate-aliases.js";
 export { type StepwiseWays, stepwiseWriter } from "./stepwise-writer.js";
 export {
   applySplices,

@@ -1,4 +1,4 @@
-import type { FormatCode } from "#formats/editing/index.js";
+import { type FormatCode, separatingAliases } from "#formats/editing/index.js";
 import { editNetplan } from "./edit.js";
 import { writeNetplanLinks } from "./edit-links.js";
 import { readNetplan } from "./read.js";
@@ -6,7 +6,7 @@ import { parseNetplanStatements } from "./statements.js";
 
 export const NETPLAN_FORMAT: FormatCode = {
   read: readNetplan,
-  edit: editNetplan,
+  edit: separatingAliases(editNetplan),
   statements: parseNetplanStatements,
   writeLinks: writeNetplanLinks,
 };
