@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { mapHosts } from "#model/index.js";
 import { at, flannelType, net } from "../../../test/builders/fleet-builder.js";
 import { buildIncident, buildIncidentFleet } from "../../../test/builders/incident-fleet.js";
 import { configure, k3s, lines, runRule } from "../../../test/builders/rule-case.js";
@@ -53,6 +54,20 @@ describe("prefix-covers-pod-cidr", () => {
       fleet: buildIncidentFleet(backend),
     });
     expect(findings.map((finding) => finding.severity)).toEqual([severity, severity, severity, severity]);
+  });
+
+  it.each([
+    ["Cilium", "10.0.0.0/8", 0],
+    ["Cilium", "10.10.0.0/15", 4],
+    ["Calico", "10.0.0.0/8", 4],
+  ])("counts the nodes in the part that %s uses of the pool %s: %i", (name, pool, count) => {
+    const podNetwork = { name, origin: "", modes: [] };
+    const findings = runRule(prefixCoversPodCidr, {
+      snapshot: mapHosts(buildIncident(), (host) => ({ ...host, podNetwork })),
+      fleet: buildIncidentFleet("none"),
+      configurations: configure({ "nl-k8s-01": { k3s: k3s({ podCidr: net(pool) }) } }),
+    });
+    expect(findings).toHaveLength(count);
   });
 
   it("prefers the servers' configuration to the fleet file", () => {

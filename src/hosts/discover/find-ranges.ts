@@ -7,7 +7,17 @@ import {
   podLengthsOf,
   statedNetworks,
 } from "#model/index.js";
-import { covers, type Family, familyOf, IPV4, type Prefix, parsePrefix, prefix } from "#model/ip/index.js";
+import {
+  contains,
+  covers,
+  type Family,
+  familyOf,
+  IPV4,
+  type Prefix,
+  parsePrefix,
+  prefix,
+} from "#model/ip/index.js";
+import { usedPartOf } from "#model/nodes/index.js";
 import type { Installer } from "./installers.js";
 import type { HostSurvey, KubernetesNode } from "./survey/host-survey.js";
 
@@ -35,7 +45,11 @@ export function findRanges(
   const slicesIn = (family: Family): readonly Prefix[] =>
     slices.filter(({ address }) => familyOf(address) === family);
   const fits = (network: Prefix): boolean => coversAll(network, slicesIn(familyOf(network.address)));
-  const pods = [...stated("podCidr"), ...surveys.flatMap(({ podNetworks }) => podNetworks).filter(fits)];
+  const pods = [
+    ...stated("podCidr"),
+    ...surveys.flatMap(({ ciliumPools = [] }) => ciliumPools).map((pool) => withoutNodes(pool, nodes)),
+    ...surveys.flatMap(({ podNetworks }) => podNetworks).filter(fits),
+  ];
   const services = [...stated("serviceCidr"), ...surveys.flatMap(({ serviceNetworks }) => serviceNetworks)];
   // A CNI may have a pool in a family that the cluster does not use.
   const telling = [[...slices, ...stated("podCidr"), ...services], pods].find(({ length }) => length > 0);
@@ -57,6 +71,12 @@ export function findRanges(
       family === IPV4 ? parsePrefix(installer.serviceCidr ?? "") : ofK3s,
     ),
   };
+}
+
+/** Routes within the pod network count as the CNI's, so of a pool that includes the nodes, such as `10.0.0.0/8`, only the used part does. */
+function withoutNodes(pool: Prefix, nodes: readonly KubernetesNode[]): Prefix {
+  const hasNodes = nodes.some(({ addresses }) => addresses.some((ip) => contains(pool, ip)));
+  return hasNodes ? usedPartOf(pool, nodes.length) : pool;
 }
 
 function coversAll(network: Prefix, slices: readonly Prefix[]): boolean {

@@ -40,6 +40,7 @@ export {
   podNetworkPortsOn,
   portsOfSetup,
   setupOf,
+  usedPartOf,
 } from "./pod-network-modes.js";
 export { findMovedSubnets, findTunnelSources, skipsTunnel } from "./pod-network-moves.js";
 export { findSshPorts, type SshPorts, sshTarget } from "./ssh-ports.js";

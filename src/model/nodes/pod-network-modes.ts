@@ -1,3 +1,4 @@
+import { familyOf, type Prefix, prefix } from "#model/ip/index.js";
 import {
   POD_NETWORKS,
   type PodNetworkFacts,
@@ -5,6 +6,7 @@ import {
   type PodNetworkPort,
   type Software,
 } from "#model/software/index.js";
+import { podLengthsOf } from "../cluster-families.js";
 import type { Host } from "../host.js";
 import { linksInUse } from "../left-overs.js";
 import { detectPodNetworks } from "../link-role.js";
@@ -46,6 +48,12 @@ export function hasOwnFilter(host: Host): boolean {
   const patterns = recordOf(setupOf(host))?.firewall?.sets ?? [];
   const names = [...(host.firewall?.ipsets?.keys() ?? [])];
   return patterns.some((pattern) => names.some((name) => new RegExp(`^${pattern}`).test(name)));
+}
+
+/** What so many nodes use of a pool that is handed out from its start: a pod network of the usual size, if that has room for them. */
+export function usedPartOf(pool: Prefix, nodes: number): Prefix {
+  const { network, slice } = podLengthsOf(familyOf(pool.address));
+  return pool.length < network && nodes <= 2 ** (slice - network) ? prefix(pool.address, network) : pool;
 }
 
 function recordOf(setup: PodNetworkSetup | undefined): Software | undefined {

@@ -22,6 +22,8 @@ export const CILIUM = {
     chains: ["CILIUM"],
     // An agent that starts renames its chains for a moment. A rollback must not expect those to stay.
     exact: { chains: ["(OLD_)?CILIUM"], comments: [] },
+    // pkg/datapath/iptables/iptables.go, inboundProxyRedirectRule
+    proxyChains: ["(OLD_)?CILIUM_PRE_mangle"],
     sets: ["cilium"],
     tables: ["cilium"],
     comments: ["cilium:"],
@@ -33,6 +35,8 @@ export const CILIUM = {
       [0x200, 0xf00],
       [0xa00, 0xf00],
     ],
+    // pkg/datapath/linux/node.go, createDirectRouteSpec; linux_defaults/linux_defaults.go, RTProto
+    protocol: "kernel",
   },
   podNetwork: {
     detectedBy: /^cilium_/,
@@ -66,9 +70,19 @@ export const CILIUM = {
         ports: [{ protocol: "tcp", number: 4240, purpose: "Cilium's health checks", isOptional: true }],
         shownBy: /^cilium_host$/,
       },
+      // bpf/bpf_host.c, handle_ipv4, under ENABLE_HOST_FIREWALL
+      { name: "host firewall", filtersNodes: true },
+      // That release added pkg/mtu/endpoint_updater.go; cilium/cilium#34314.
+      { name: "older than 1.17", keepsPodMtus: true },
     ],
     // pkg/mtu/mtu.go, getRouteMTU
     statesOuterMtu: true,
+    // pkg/mtu/cell.go, newForCell; manager.go, Updater; endpoint_updater.go, defaultRouteHook
+    resizesPods: true,
+    // pkg/ipam/cidrset/cidr_set.go, AllocateNext
+    fillsPoolInOrder: true,
+    // pkg/datapath/loader, attachNetworkDevices. In bpf/bpf_host.c they take only what is for a Service or a pod.
+    nodePrograms: /^cil_(?:from|to)_netdev\b/,
     agents: ["k8s-app=cilium"],
     // cilium/cilium#15406
     lastAgent: "k8s-app=cilium",

@@ -12,6 +12,8 @@ export interface Software<Name extends string | null = string | null> {
   readonly routing?: {
     readonly tables: readonly number[];
     readonly marks: readonly (readonly [value: number, mask: number])[];
+    /** The protocol of its routes through other nodes, if no one else would give it to a route with a gateway. */
+    readonly protocol?: string;
   };
   readonly podNetwork?: PodNetworkFacts;
   readonly resources?: readonly CustomResource[];
@@ -98,6 +100,8 @@ export interface FirewallNames {
   readonly compiledChains?: readonly string[];
   /** Those of `chains` that enforce NetworkPolicies, so that a drop there is intended. */
   readonly policyChains?: readonly string[];
+  /** Those of `chains` in which `-m socket --transparent` picks out the connections of its own proxy, which are never simulated. */
+  readonly proxyChains?: readonly string[];
   /** As `TABLE CHAIN`, chains that have rules for as long as it runs. A change that empties one is rolled back. */
   readonly lastingChains?: readonly string[];
   /** Even the base chains of its tables are empty without pods, so an empty one is no sign of damage. */
@@ -125,6 +129,12 @@ export interface PodNetworkFacts {
   };
   /** An MTU in its settings is that of the node's interface, and includes the overhead. By default it is that of the pods. */
   readonly statesOuterMtu?: true;
+  /** Unless its settings state an MTU, it takes that of the node's interfaces while it runs, and gives it to running pods. */
+  readonly resizesPods?: true;
+  /** It hands out the nodes' subnets in order, from the start of its pool. */
+  readonly fillsPoolInOrder?: true;
+  /** The eBPF programs that it attaches to a node's own interfaces. They pass the node's traffic, except in a mode that `filtersNodes`. */
+  readonly nodePrograms?: RegExp;
   /** A label of each kind of its pods that reads the node's address only at startup, in the order in which they must restart. */
   readonly agents?: readonly PodLabel[];
   /** These pods also remember the addresses of other nodes, so all of them restart once the last node has moved. */
@@ -159,6 +169,10 @@ export interface PodNetworkMode {
   readonly usesNodeLink?: true;
   /** The routes to a node's pods are withdrawn when it gets another address, and its sessions take up to this long to return. */
   readonly sessionSeconds?: number;
+  /** Its eBPF programs decide on the traffic of the nodes themselves. */
+  readonly filtersNodes?: true;
+  /** An exception to `resizesPods`. */
+  readonly keepsPodMtus?: true;
 }
 
 /** A port that checks and proofs protect between nodes. Gates also connect to it, if it is TCP. */

@@ -55,6 +55,8 @@ export interface KubernetesSurvey {
   /** Virtual addresses of the API server that kube-vip is set to. */
   readonly vips: readonly Ip[];
   readonly podNetworks: readonly Prefix[];
+  /** Those of them that Cilium hands out itself, from their start and whatever `podCIDR` a Node has. */
+  readonly ciliumPools?: readonly Prefix[];
   readonly serviceNetworks: readonly Prefix[];
   /** A description such as `cilium, vxlan`; null if neither Cilium nor Calico reports one. */
   readonly cni: string | null;

@@ -137,6 +137,7 @@ function readKubernetes(all: (key: string) => readonly string[]): KubernetesSurv
     flags.flatMap(([key, value = ""]) => (key === name ? readNetworks(value) : []));
   const cilium = all("cilium").map((line) => line.split("|"));
   const calico = all("calico").map((line) => line.split(" "));
+  const ciliumPools = cilium.flatMap(([network = ""]) => readNetworks(network));
   return {
     nodes: all("node").flatMap(readNode),
     vips: all("vip").flatMap((line) =>
@@ -146,10 +147,12 @@ function readKubernetes(all: (key: string) => readonly string[]): KubernetesSurv
         .flatMap((word) => parseIp(word) ?? []),
     ),
     podNetworks: uniqueNetworks([
-      ...[...cilium, ...calico].flatMap(([network = ""]) => readNetworks(network)),
+      ...ciliumPools,
+      ...calico.flatMap(([network = ""]) => readNetworks(network)),
       ...all("flannel").flatMap(readNetworks),
       ...flag("cluster-cidr"),
     ]),
+    ...(ciliumPools.length > 0 && { ciliumPools }),
     serviceNetworks: uniqueNetworks(flag("service-cluster-ip-range")),
     cni: ciliumWords(cilium[0]) ?? calicoWords(calico[0]),
   };
