@@ -25,6 +25,8 @@ export interface Firewall {
   readonly virtualServers: readonly VirtualServer[] | null;
   /** Links at which a program of eBPF was seen. */
   readonly programmedLinks: readonly LinkName[];
+  /** Those of them that are the host's own, and have only a pod network's `nodePrograms`. */
+  readonly podNetworkLinks?: readonly LinkName[];
   /** How full the table of connections is; null where that was not read. */
   readonly connections: { readonly count: number; readonly limit: number; readonly source: Source } | null;
   /** The texts that reproduce this value, by their names in a host's snapshot directory. */

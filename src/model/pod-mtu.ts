@@ -1,3 +1,4 @@
+import { POD_NETWORKS } from "#model/software/index.js";
 import type { Host } from "./host.js";
 import { MAIN_TABLE } from "./host.js";
 import type { Link } from "./link.js";
@@ -6,9 +7,11 @@ import { hasRole, mayHaveRole } from "./link-role.js";
 
 /**
  * The MTU of the pods that run on a node: that of their own links, else of their bridge or the CNI's tunnel or settings. Where the model has
- * none of these, pods are taken to fill the node's interface, as every CNI has them do by default. null: the node has no such interface.
+ * none of these, pods are taken to fill the node's interface, as every CNI has them do by default. null: the node has no such interface, or
+ * its pods follow the node's MTU.
  */
 export function findPodMtu(node: Host): number | null {
+  if (podsFollowMtu(node)) return null;
   const tunnels = node.links.filter(({ name, isUp }) => isUp && hasRole(name, "pod-gateway"));
   return (
     plannedPodMtu(node) ??
@@ -20,6 +23,14 @@ export function findPodMtu(node: Host): number | null {
     findNodeLink(node)?.mtu ??
     null
   );
+}
+
+/** Whether the node's pod network gives running pods a new MTU of the node by itself. Settings that were not read may prevent that. */
+function podsFollowMtu({ podNetwork: setup }: Host): boolean {
+  if (setup === undefined || setup.mtu !== undefined || setup.isPartlyRead) return false;
+  const { resizesPods = false, modes = [] } =
+    POD_NETWORKS.find(({ name }) => name === setup.name)?.podNetwork ?? {};
+  return resizesPods && !modes.some(({ name, keepsPodMtus }) => keepsPodMtus && setup.modes.includes(name));
 }
 
 /** The MTU of a node's pods in one stage of a plan that changes it; otherwise undefined. */

@@ -15,6 +15,12 @@ export const settings = {
     const spec = { template: { spec: { containers: [{ name: "calico-node", env }] } } };
     return manifest("apps/v1", "DaemonSet", "calico-node", `spec: ${JSON.stringify(spec)}`);
   },
+  agent: (tag: string): string => {
+    const spec = {
+      template: { spec: { containers: [{ image: `quay.io/cilium/cilium:${tag}@sha256:0a` }] } },
+    };
+    return manifest("apps/v1", "DaemonSet", "cilium", `spec: ${JSON.stringify(spec)}`);
+  },
   configMap: (name: string, content: Readonly<Record<string, string>>): string =>
     manifest("v1", "ConfigMap", name, `data: ${JSON.stringify(content)}`),
   flux: (chart: string, values: string): string =>

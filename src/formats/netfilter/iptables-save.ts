@@ -11,6 +11,7 @@ import {
   type Source,
 } from "#model/index.js";
 import type { Family } from "#model/ip/index.js";
+import { SOFTWARE } from "#model/software/index.js";
 import { outlineTables, type Stretch, type TableOutline, tidy } from "./iptables-outline.js";
 import { parseIptablesRule } from "./iptables-rule.js";
 import { named } from "./values.js";
@@ -92,6 +93,10 @@ function placeInHook(
   return { type: table === "mangle" && hook === "output" ? "route" : "filter", priority };
 }
 
+const PROXY_CHAINS = new RegExp(
+  `^(?:${SOFTWARE.flatMap(({ firewall }) => firewall?.proxyChains ?? []).join("|")})`,
+);
+
 function readChain(
   { text, cache, family }: Saved,
   { name, last }: { readonly name: string; readonly last: Stretch | undefined },
@@ -101,10 +106,12 @@ function readChain(
   for (let at = last; at !== undefined; at = at.before) stretches.push(at);
   const parts = stretches.reverse().map(({ start, end }) => text.slice(start, end));
   const readRule = (line: string): FilterRule => parseIptablesRule(line.trim(), family);
+  const isOfProxy = PROXY_CHAINS.test(name);
   const rules = cached(cache.chains[family.name], parts.join("\n"), (whole) =>
-    (whole === "" ? [] : whole.split("\n")).map((line) =>
-      cached(cache.rules[family.name], line.slice(`-A ${name} `.length), readRule),
-    ),
+    (whole === "" ? [] : whole.split("\n")).map((line) => {
+      const rule = cached(cache.rules[family.name], line.slice(`-A ${name} `.length), readRule);
+      return isOfProxy && line.includes(" -m socket --transparent ") ? { ...rule, statements: [] } : rule;
+    }),
   );
   let lines: readonly number[] | null = null;
   const sourceOf = (index: number): Source => {

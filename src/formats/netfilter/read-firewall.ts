@@ -1,6 +1,7 @@
 import { startOf, withoutMark } from "#formats/reading/index.js";
 import {
   type Firewall,
+  groupBy,
   type Host,
   hasRole,
   type Issue,
@@ -10,6 +11,7 @@ import {
   roleOfLink,
 } from "#model/index.js";
 import { type Family, IPV4 } from "#model/ip/index.js";
+import { POD_NETWORKS } from "#model/software/index.js";
 import { parseIpsets } from "./ipset.js";
 import type { RuleCache } from "./iptables-save.js";
 import { parseIpvs } from "./ipvs.js";
@@ -52,7 +54,7 @@ export function readFirewall(input: FirewallInput, family: Family = IPV4): Pick<
     filteredBridges,
     hairpinPorts,
     virtualServers: ipvs === undefined ? null : parseIpvs(`${folder}/ipvs.txt`, ipvs, family),
-    programmedLinks: findProgrammed(input.links, files.get("bpf.txt")),
+    ...findProgrammed(input.links, files.get("bpf.txt")),
     // Both families share one table.
     connections: family === IPV4 ? readConnections(folder, files.get("conntrack.txt")) : null,
     files,
@@ -124,14 +126,29 @@ function isProgrammed(name: string): boolean {
   return isReservedBy(name, "Cilium") || (isReservedBy(name, "Calico") && hasRole(name, "cni"));
 }
 
-function findProgrammed(links: readonly string[], listed = ""): Firewall["programmedLinks"] {
-  const seen = new Set(listed.split("\n").map((line) => line.trim().split(" ")[0]));
+const NODE_PROGRAMS = POD_NETWORKS.flatMap(({ podNetwork }) => podNetwork?.nodePrograms ?? []);
+
+/** Each line of `listed` has a link, a kind of hook and, if it is known, the program's name. */
+function findProgrammed(
+  links: readonly string[],
+  listed = "",
+): Pick<Firewall, "programmedLinks" | "podNetworkLinks"> {
+  const seen = groupBy(
+    listed.split("\n").map((line) => line.trim().split(" ")),
+    ([link]) => link,
+  );
   const isCilium = links.includes("cilium_host");
-  return links
+  const programmedLinks = links
     .filter(
       (name) => seen.has(name) || isProgrammed(name) || (isCilium && roleOfLink(name)?.software === "Cilium"),
     )
     .map(linkName);
+  const podNetworkLinks = programmedLinks.filter(
+    (name) =>
+      !isProgrammed(name) &&
+      seen.get(name)?.every(([, , program = ""]) => NODE_PROGRAMS.some((known) => known.test(program))),
+  );
+  return { programmedLinks, ...(podNetworkLinks.length > 0 && { podNetworkLinks }) };
 }
 
 function readConnections(folder: string, text: string | undefined): Firewall["connections"] {

@@ -37,6 +37,7 @@ const CILIUM_KEYS: Values = {
   "direct-routing-skip-unreachable": "directRoutingSkipUnreachable",
   "enable-health-checking": "healthChecking",
   "cni-chaining-mode": "cni.chainingMode",
+  "enable-host-firewall": "hostFirewall.enabled",
   devices: "devices",
   mtu: "MTU",
 };
@@ -116,6 +117,8 @@ function parse(text: string): unknown {
 function readObject(object: unknown, file: string): Found {
   const [kind, name] = [textAt(object, "kind"), textAt(object, "metadata", "name")];
   if (kind === "ConfigMap") return readConfigMap(name, fieldsAt(object, "data"));
+  if (kind === "DaemonSet" && name === "cilium")
+    return isOldCilium(object) ? [["Cilium", { "is-old": "true" }]] : [];
   if (kind === "DaemonSet")
     return name === POD_NETWORK_OBJECTS.daemonSet ? [["Calico", readVariables(object)]] : [];
   if (/projectcalico\.org|tigera\.io/.test(textAt(object, "apiVersion")))
@@ -143,6 +146,13 @@ function readConfigMap(name: string, content: unknown): Found {
   const backend = valueAt(parse(textAt(content, "net-conf.json")), "Backend");
   const port = settingAt(backend, "Port") || settingAt(backend, "ListenPort");
   return [["Canal", { ...values, backend: settingAt(backend, "Type"), port }]];
+}
+
+/** Whether the tag of the agent's image is that of a release before 1.17. */
+function isOldCilium(daemonSet: unknown): boolean {
+  return listAt(daemonSet, "spec", "template", "spec", "containers").some((container) =>
+    /cilium[\w-]*:v?1\.(?:\d|1[0-6])\./.test(textAt(container, "image")),
+  );
 }
 
 function readVariables(daemonSet: unknown): Values {

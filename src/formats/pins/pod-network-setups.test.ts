@@ -29,6 +29,9 @@ describe("The modes of a pod network", () => {
       configMap("canal-config", { "net-conf.json": '{"Backend": {"Type": "host-gw"}}' }),
     ],
     ["Cilium: VXLAN, health checks", flux("cilium", "ipam: { mode: kubernetes }")],
+    ["Cilium: VXLAN, health checks, host firewall", flux("cilium", "hostFirewall: { enabled: true }")],
+    ["Cilium: VXLAN, health checks, older than 1.17", flux("cilium", "MTU: 0") + settings.agent("v1.16.5")],
+    ["Cilium: VXLAN, health checks", flux("cilium", "MTU: 0") + settings.agent("v1.17.0")],
     ["Cilium: Geneve", argo("cilium", "tunnelProtocol: geneve, healthChecking: false")],
     [
       "Cilium: direct routes, health checks",
@@ -97,6 +100,7 @@ it.each([
   ["a policy", calico("GlobalNetworkPolicy", "order: 1")],
   ["Calico for policies only", node({ CALICO_NETWORKING_BACKEND: "none", IP: "autodetect" })],
   ["Cilium on top of another plugin", flux("cilium", "cni: { chainingMode: generic-veth }")],
+  ["Cilium's image alone", settings.agent("v1.16.5")],
   ["another chart", flux("cilium-dashboards", "MTU: 1")],
   ["other values", "replicas: 2\n"],
 ])("No pod network follows from %s", (_, text) => {

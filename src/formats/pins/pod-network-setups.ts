@@ -76,6 +76,8 @@ function numbersOf<Key extends string>(
 function describeCilium(settings: Settings): Facts | null {
   // In a chain, the other plugin carries the packets.
   if (!["none", "portmap"].includes(settings.get("cni-chaining-mode") ?? "none")) return null;
+  // The agent's image alone tells nothing of its settings.
+  if ([...settings.keys()].join() === "is-old") return null;
   const old = settings.get("tunnel");
   const routing = settings.get("routing-mode") ?? (old === "disabled" ? "native" : "tunnel");
   const tunnel = routing === "tunnel" ? (settings.get("tunnel-protocol") ?? old ?? "vxlan") : routing;
@@ -92,8 +94,12 @@ function describeCilium(settings: Settings): Facts | null {
       "direct routes": tunnel === "native" && isDirect,
       "native routing": tunnel === "native" && !isDirect,
       "health checks": settings.get("enable-health-checking") !== "false",
+      "host firewall": isOn("enable-host-firewall"),
+      "older than 1.17": isOn("is-old"),
     }),
-    ...(tunnel === UNREAD && { isPartlyRead: true }),
+    ...([tunnel, settings.get("mtu"), settings.get("enable-host-firewall")].includes(UNREAD) && {
+      isPartlyRead: true,
+    }),
     ports: numbersOf({ VXLAN: port, Geneve: port }),
     ...numbersOf({ mtu: settings.get("mtu") }),
     ...(devices.every((name) => /^[\w.@+-]+$/.test(name)) && { devices }),

@@ -38,6 +38,12 @@ const TABLES: ReadonlyMap<number, Program> = new Map(
   SOFTWARE.flatMap((program) => program.routing?.tables.map((table) => [table, program] as const) ?? []),
 );
 
+const SIGNERS: ReadonlyMap<string, Program> = new Map(
+  SOFTWARE.flatMap((program) =>
+    program.routing?.protocol ? [[program.routing.protocol, program] as const] : [],
+  ),
+);
+
 /** The software that manages a route which uses none of that software's links, or null. */
 export function ownerOfRoute(
   { table, destination, protocol, gateway, type }: Route,
@@ -45,7 +51,8 @@ export function ownerOfRoute(
 ): Owner | null {
   if ((gateway !== null || type !== "unicast") && isRoutedByCni(destination, host.owners))
     return "pod network";
-  return PROTOCOLS.get(protocol) ?? ifRunning(TABLES.get(table), host);
+  const signer = gateway !== null && destination.length > 0 ? SIGNERS.get(protocol) : undefined;
+  return PROTOCOLS.get(protocol) ?? ifRunning(signer ?? TABLES.get(table), host);
 }
 
 const keysOf = memoized(

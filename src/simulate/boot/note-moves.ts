@@ -16,14 +16,15 @@ import {
   serviceOfRole,
   tellOwners,
   viewOf,
-  withoutPodNetwork,
   withWholeView,
 } from "#model/index.js";
 import { IPV6, type Ip, isIPv6 } from "#model/ip/index.js";
-import { nodeAddressesOf, nodeAddressOf, nodeViewsOf } from "#model/nodes/index.js";
+import { nodeAddressesOf, nodeAddressOf, nodeViewsOf, setupOf } from "#model/nodes/index.js";
 import { withoutTargets } from "#model/probes/index.js";
 import { followKubelet, noteKubelet } from "./kubelet-addresses.js";
 import type { Network } from "./network.js";
+import { isResized, omitPodNetwork } from "./omit-pod-network.js";
+import { backendOf } from "./overlay.js";
 import { findPodEnds, sharePodRoutes } from "./pod-routes.js";
 import { servicesOf } from "./services.js";
 
@@ -57,7 +58,7 @@ function noteMembers(fleet: Fleet, ends: Ends<Network>): Ends<Network> {
   const told = { before: tell(ends.before), after: tell(ends.after) };
   const noted = [
     ...withOtherUnit(fleet, told),
-    ...fleet.clusters.flatMap((cluster) => noteCluster(cluster, findMoves(cluster, told, ends))),
+    ...fleet.clusters.flatMap((cluster) => noteCluster(cluster, findMoves(cluster, told, ends), ends)),
   ];
   if (noted.length === 0) return ends;
   const note = (end: "before" | "after"): Network =>
@@ -186,28 +187,29 @@ function addressOf(host: Host, stated: Ip | null): Ip | null {
 }
 
 /**
- * The members whose host value is adjusted for the plan. The pod network of RKE2 and kubeadm is omitted, because it would keep the old
- * addresses, unless it is flannel's or the hosts' files route it.
+ * The members whose host value is adjusted for the plan. The pod network is omitted, because it would keep the old addresses or MTUs,
+ * unless it is flannel's or the hosts' files route it.
  */
-function noteCluster(cluster: Cluster, members: readonly Member[]): readonly Member[] {
+function noteCluster(cluster: Cluster, members: readonly Member[], ends: Ends<Network>): readonly Member[] {
   const { distribution, servers, flannelPods } = cluster;
   const { hasFlannel, storesAddresses } = DISTRIBUTIONS[distribution];
-  if (members.every(({ moves }) => moves.every((move) => move === null))) return [];
-  if (hasFlannel) return members.flatMap((member) => noteIpv4(member) ?? []);
+  const isStated = ({ before }: Member): boolean =>
+    nodeViewsOf(before).some(({ owners }) => owners?.statedPodRoutes);
+  const runsOtherCni =
+    [ends.before, ends.after].every(
+      ({ configurations }) => backendOf({ cluster, configurations }) === "none",
+    ) && members.some(({ before }) => setupOf(before) !== undefined);
+  if (hasFlannel && !runsOtherCni) return members.flatMap((member) => noteIpv4(member) ?? []);
+  if (members.every(({ moves }) => moves.every((move) => move === null)))
+    return isResized(members) && !members.some(isStated) ? omitPodNetwork(members) : [];
   const movedServers = servers.flatMap(
     ({ host }) => members.find(({ before }) => before.id === host)?.moves[0] ?? [],
   );
   const isRouted = members.every(
-    ({ before }) =>
-      nodeViewsOf(before).some(({ owners }) => owners?.statedPodRoutes) &&
-      nodeViewsOf(before).every(({ owners }) => owners?.announced === null),
+    (member) =>
+      isStated(member) && nodeViewsOf(member.before).every(({ owners }) => owners?.announced === null),
   );
-  return members
-    .map((member) =>
-      isRouted || flannelPods
-        ? member
-        : { ...member, before: withoutPodNetwork(member.before), after: withoutPodNetwork(member.after) },
-    )
+  return (isRouted || flannelPods ? members : omitPodNetwork(members))
     .map((member) => noteIpv4(member) ?? member)
     .map((member) => (storesAddresses ? noteStored(member, movedServers) : member));
 }

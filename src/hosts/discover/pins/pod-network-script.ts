@@ -20,6 +20,7 @@ const CONFIG_MAPS = `{{range .items}}{{if eq .metadata.name ${anyOf(configMaps)}
 const VALUE = `{{with or .value (and .valueFrom .valueFrom.fieldRef .valueFrom.fieldRef.fieldPath)}}{{printf "%q" .}}{{else}}""{{end}}`;
 const VARIABLES = `{{range .env}}{{if eq .name ${anyOf(variables)}}}{name: {{.name}}, value: ${VALUE} },{{end}}{{end}}`;
 const DAEMON_SETS = `{{range .items}}${GO_HEAD}spec: {template: {spec: {containers: [{env: [{{range .spec.template.spec.containers}}${VARIABLES}{{end}}]}]} } }{{"\\n"}}{{end}}`;
+const IMAGES = `{{range .items}}${GO_HEAD}spec: {template: {spec: {containers: [{{range .spec.template.spec.containers}}{image: {{printf "%q" .image}} },{{end}}]} } }{{"\\n"}}{{end}}`;
 
 const UNREAD = "unread failed pod network settings";
 
@@ -29,10 +30,12 @@ const UNREAD = "unread failed pod network settings";
  */
 export const PRINT_POD_NETWORK = `
 of_calico=$(among ${RESOURCES.join(" ")})
-[ -z "$of_calico$(among ciliumnodes.cilium.io)" ] || {
+of_cilium=$(among ciliumnodes.cilium.io)
+[ -z "$of_calico$of_cilium" ] || {
   list "$of_calico" -o ${SPECS} | grep -vE ': ("")?$'
   list configmaps -A -o 'go-template=${CONFIG_MAPS}'
   list "\${of_calico:+daemonsets}" -A --field-selector metadata.name=${daemonSet} -o 'go-template=${DAEMON_SETS}'
+  list "\${of_cilium:+daemonsets}" -A --field-selector metadata.name=cilium -o 'go-template=${IMAGES}'
   echo
 } | sed -e 's/^/cni /' -e 's/^cni failed$/${UNREAD}/'
 `;

@@ -7,7 +7,7 @@ import { readCollectScript } from "./script.js";
 const STAND_INS = `
 ip() { printf '%s\\n' '2: eth0: <UP> mtu 1500 xdpgeneric qdisc mq' '3: wg0: <UP> mtu 1420 link/none wireguard addrgenmode none'; }
 wg() { printf 'wg0\\tSECRET=\\tOWN=\\t51820\\toff\\nwg0\\tPEER=\\tSECRET=\\t10.0.0.2:51820\\t10.8.0.0/24\\t17\\t92\\t180\\t25\\nwg0 BARE= (none) (none) (none) 0 0 0 off\\n'; }
-tc() { case $* in qdisc*) printf 'qdisc clsact ffff: dev %s parent ffff:fff1\\n' eth1 eth2 ;; *eth1*) echo 'filter protocol all pref 1 bpf chain 0' ;; esac; }
+tc() { case $* in qdisc*) printf 'qdisc clsact ffff: dev %s parent ffff:fff1\\n' eth1 eth2 eth4 ;; *eth4*ingress) printf 'filter protocol all pref 1 bpf chain 0 %s\\n' '' 'handle 0x1 cil_from_netdev-eth4 direct-action not_in_hw id 7' ;; *eth1*) echo 'filter protocol all pref 1 bpf chain 0' ;; esac; }
 bpftool() { echo 'eth3(5) tcx/ingress cil_from_netdev prog_id 9'; }
 `;
 
@@ -22,7 +22,9 @@ it("The collecting script gives the peers of WireGuard without a secret key, and
   expect(files.get("wireguard.txt")).toBe(
     "wg0 (hidden) OWN= 51820 off\nwg0 PEER= (hidden) 10.0.0.2:51820 10.8.0.0/24 0 0 0 25\nwg0 BARE= (none) (none) (none) 0 0 0 off\n",
   );
-  expect(files.get("bpf.txt")).toBe("eth0 xdp\neth1 tc\neth3 tcx\n");
+  expect(files.get("bpf.txt")).toBe(
+    "eth0 xdp\neth1 tc\neth4 tc cil_from_netdev-eth4\neth3 tcx cil_from_netdev\n",
+  );
 });
 
 it.each([

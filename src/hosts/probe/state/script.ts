@@ -145,9 +145,12 @@ else case $links in *' wireguard '*) echo 'lacks wireguard.txt no-tool' ;; esac;
 programs=$(
   printf '%s\\n' "$links" | sed -n 's/^[0-9]*: \\([^:@]*\\).* xdp[a-z]* .*/\\1 xdp/p'
   for link in $(tc qdisc show 2>/dev/null | awk '$2 == "clsact" || $2 == "ingress" { print $5 }'); do
-    case $({ tc filter show dev "$link" ingress; tc filter show dev "$link" egress; } 2>/dev/null) in *' bpf '*) printf '%s tc\\n' "$link" ;; esac
+    { tc filter show dev "$link" ingress; tc filter show dev "$link" egress; } 2>/dev/null | awk -v link="$link" '
+      / bpf chain [0-9]+ *$/ { seen = 1; next }
+      / bpf / { named = 1; name = ""; for (i = 1; i < NF - 1; i++) if ($i == "handle") name = " " $(i + 2); print link " tc" name }
+      END { if (seen && !named) print link " tc" }'
   done
-  ! has bpftool || bpftool net show 2>/dev/null | sed -n 's/^\\([^ (]*\\)([0-9]*) tcx.*/\\1 tcx/p'
+  ! has bpftool || bpftool net show 2>/dev/null | sed -n 's/^\\([^ (]*\\)([0-9]*) tcx[^ ]* *\\([^ ]*\\).*/\\1 tcx \\2/p'
 )
 if [ -n "$programs" ]; then show "$programs" 'file bpf.txt'; fi
 if has systemctl; then keep units.txt systemctl list-units --all --plain --no-legend --no-pager 'k3s*'; fi

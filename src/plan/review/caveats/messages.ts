@@ -131,6 +131,20 @@ export const caveat = {
     kind: "mtu",
     message: `\`apply\` gives the running pods on ${fewHosts(hosts)} the new MTU. Recreate those that run in gVisor or a VM (\`kubectl rollout restart\`).`,
   }),
+  podsFollow: (hosts: readonly HostId[], program: string): Caveat => ({
+    kind: "mtu",
+    message: `${program} is expected to give the running pods on ${fewHosts(hosts)} the new MTU, as its current releases do. Recreate those that run in gVisor or a VM (\`kubectl rollout restart\`).`,
+  }),
+  nodePrograms: (hosts: readonly HostId[], program: string): Caveat => ({
+    kind: "distribution",
+    message: `The proof assumes that ${program}'s eBPF programs pass the own traffic of ${fewHosts(hosts)}, as they do without its host firewall. What they do for Services is only tested by \`apply\`.`,
+    notCovered: `${program}'s eBPF on the nodes' interfaces`,
+  }),
+  hostFirewall: (hosts: readonly HostId[], program: string): Caveat => ({
+    kind: "distribution",
+    message: `${program}'s host firewall filters the traffic of ${fewHosts(hosts)}, and its policies are not modelled. Check that they allow any new address.`,
+    notCovered: `${program}'s host firewall`,
+  }),
   podsShrinkLate: (hosts: readonly HostId[], program: string): Caveat => ({
     kind: "way-back",
     message: `A rollback lowers the MTU of ${fewHosts(hosts)} before that of their pods. Large packets to and from a node's pods are lost until ${program} has restarted there.`,

@@ -8,7 +8,7 @@ import {
   plannedPodMtu,
   tellOwners,
 } from "#model/index.js";
-import { findNodes, isClusterLink } from "#model/nodes/index.js";
+import { factsOfSetup, findNodes, isClusterLink } from "#model/nodes/index.js";
 import type { Caveat } from "#plan/file/index.js";
 import { findPodResize } from "#plan/steps/index.js";
 import type { Network } from "#simulate/boot/index.js";
@@ -31,6 +31,7 @@ export function findMtuCaveats(before: Network, after: Network): readonly Caveat
   return [
     ...(tooLarge.length === 0 ? [] : [caveat.podsTooLarge(tooLarge)]),
     ...findUnstatedSwitches(before, after),
+    ...findFollowingPods(before, after),
     ...(kept.length === 0 ? [] : [caveat.podMtu(kept)]),
     ...(resized.length === 0 ? [] : [caveat.podsResized(resized)]),
     ...exposed
@@ -64,6 +65,24 @@ function growsWithoutTunnel(id: HostId, before: State, after: State): boolean {
 function shrinksBelowPods(old: Host, next: Host): boolean {
   const [was = 0, is = was] = [old, next].map((node) => findNodeLink(node)?.mtu);
   return is < was && is < (plannedPodMtu(next) ?? findPodMtu(old) ?? 0);
+}
+
+function findFollowingPods(before: State, after: State): readonly Caveat[] {
+  const nodes = [...before.snapshot.hosts.values()].filter(
+    (old) =>
+      factsOfSetup(old.podNetwork).resizesPods &&
+      findPodMtu(old) === null &&
+      old.links.some(({ name, mtu }) => mtu !== (mtuOf(after, old.id, name) ?? mtu)),
+  );
+  const name = nodes[0]?.podNetwork?.name;
+  return name === undefined
+    ? []
+    : [
+        caveat.podsFollow(
+          nodes.map(({ id }) => id),
+          name,
+        ),
+      ];
 }
 
 function findNewPodMtus(before: State, after: State): readonly HostId[] {

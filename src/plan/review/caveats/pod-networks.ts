@@ -1,4 +1,14 @@
-import { type Cluster, DISTRIBUTIONS, detectPodNetworks, linksInUse, mayHaveRole } from "#model/index.js";
+import {
+  addressText,
+  type Cluster,
+  configuredAddresses,
+  DISTRIBUTIONS,
+  detectPodNetworks,
+  type Host,
+  linksInUse,
+  mayHaveRole,
+} from "#model/index.js";
+import { factsOfSetup, modesOf } from "#model/nodes/index.js";
 import type { Caveat } from "#plan/file/index.js";
 import { backendOf, type Network } from "#simulate/boot/index.js";
 import { caveat } from "./messages.js";
@@ -23,13 +33,36 @@ export function findPodNetworkCaveats(before: Network, after: Network): readonly
       ["pod-network", cni?.toLowerCase(), setup?.name.toLowerCase()].includes(part.toLowerCase()),
     );
     const { message, ...rest } = caveat.podNetwork(name, runs, cni);
-    return { ...rest, message: message + describeNeeds(setup), ...(isAccepted && { isAccepted }) };
+    const pods = { ...rest, message: message + describeNeeds(setup), ...(isAccepted && { isAccepted }) };
+    return [pods, ...findProgramCaveats(listNodes(before, cluster), after, isAccepted)];
   });
 }
 
-function findCni({ snapshot }: Network, { servers, agents }: Cluster): string | null {
-  const hosts = [...servers, ...agents].flatMap(({ host }) => snapshot.hosts.get(host) ?? []);
-  const links = hosts.flatMap((host) => linksInUse(host));
+function listNodes({ snapshot }: Network, { servers, agents }: Cluster): readonly Host[] {
+  return [...servers, ...agents].flatMap(({ host }) => snapshot.hosts.get(host) ?? []);
+}
+
+/**
+ * What a pod network attaches to the nodes' own interfaces. A snapshot may not show those programs, so they are also named if a running
+ * one would meet new addresses or interfaces. To accept the pod network is not to accept its host firewall.
+ */
+function findProgramCaveats(nodes: readonly Host[], after: Network, isAccepted: boolean): readonly Caveat[] {
+  const setup = nodes[0]?.podNetwork;
+  if (setup === undefined || factsOfSetup(setup).nodePrograms === undefined) return [];
+  const ids = nodes.map(({ id }) => id);
+  if (modesOf(setup).some(({ filtersNodes }) => filtersNodes)) return [caveat.hostFirewall(ids, setup.name)];
+  const addressesOf = (host: Host): string => configuredAddresses(host).map(addressText).sort().join();
+  const isAssumed = nodes.some(
+    (old) =>
+      old.firewall?.podNetworkLinks !== undefined ||
+      (old.firewall?.programmedLinks[0] !== undefined &&
+        addressesOf(old) !== addressesOf(after.snapshot.hosts.get(old.id) ?? old)),
+  );
+  return isAssumed ? [{ ...caveat.nodePrograms(ids, setup.name), ...(isAccepted && { isAccepted }) }] : [];
+}
+
+function findCni(network: Network, cluster: Cluster): string | null {
+  const links = listNodes(network, cluster).flatMap((host) => linksInUse(host));
   // What joins the nodes counts first: Canal has Calico's pods, but flannel carries their packets.
   const joining = links.filter(({ name }) => mayHaveRole(name, "pod-gateway", "pod-tunnel", "cni"));
   return (detectPodNetworks(joining)[0] ?? detectPodNetworks(links)[0])?.name ?? null;

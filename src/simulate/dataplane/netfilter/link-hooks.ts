@@ -1,4 +1,5 @@
 import type { Firewall } from "#model/index.js";
+import { factsOfSetup, modesOf } from "#model/nodes/index.js";
 import { POD_NETWORKS } from "#model/software/index.js";
 import type { CompiledLink } from "../routing/compiled-host.js";
 import { portOf } from "../walk/header.js";
@@ -20,11 +21,8 @@ export function passLink(walk: Walk, held: Held, link: CompiledLink, hook: "ingr
     incoming: isIn ? link : null,
     outgoing: isIn ? null : link,
   };
-  if (firewall.programmedLinks.includes(link.name))
-    askAbout(
-      { walk, held, station },
-      { rule: `eBPF on \`${link.name}\``, what: "the program's behaviour is unknown" },
-    );
+  const what = findUnknownProgram(held, link);
+  if (what !== null) askAbout({ walk, held, station }, { rule: `eBPF on \`${link.name}\``, what });
   const { type, master } = link.link;
   if (type.kind !== "loopback" && master === null)
     askAboutArp(walk, held, { ...station, family: "arp", hook: isIn ? "input" : "output" });
@@ -38,6 +36,20 @@ export function passLink(walk: Walk, held: Held, link: CompiledLink, hook: "ingr
         : each.link.master === link.name && each.link.type.kind === "ethernet"),
   );
   return below.every((each) => passLink(walk, held, each, hook));
+}
+
+/**
+ * Why it is unknown what eBPF does with a packet on this link, or null. A pod network's programs pass the node's own traffic if its
+ * settings show that they do not filter it. If they do, it counts even where no program was seen: only `bpftool` lists those of tcx.
+ */
+function findUnknownProgram({ firewall, state }: Held, { name, link }: CompiledLink): string | null {
+  if (firewall.programmedLinks.length === 0) return null;
+  const setup = state.host.podNetwork;
+  if (link.type.kind !== "loopback" && modesOf(setup).some(({ filtersNodes }) => filtersNodes))
+    return `the policies of ${setup?.name}'s host firewall are not modelled`;
+  const passes =
+    firewall.podNetworkLinks?.includes(name) && factsOfSetup(setup).nodePrograms && !setup?.isPartlyRead;
+  return firewall.programmedLinks.includes(name) && !passes ? "the program's behaviour is unknown" : null;
 }
 
 /** From a link up to the route lookup. A bridge may have run PREROUTING already. */
