@@ -10,6 +10,11 @@ export const CLUSTER_FAULTS = {
       "a CNI interface that is neither `unmanaged` nor `connected (externally)`",
     ],
   },
+  "dhcp-client-manages-cni": {
+    title: "DHCP client configures a CNI interface",
+    rival: "The address is left over from an earlier pod CIDR, or was added by hand.",
+    decide: ["ip -br address", "an address from outside the pod CIDR on a CNI interface"],
+  },
   "cni-link-missing": {
     title: "Missing tunnel interface",
     rival: "The host is no longer a node of this cluster.",

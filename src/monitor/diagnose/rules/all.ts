@@ -2,12 +2,13 @@ import type { FaultClass } from "../catalog/faults.js";
 import { arpAnsweredByAll, arpFlux, hostAnswersForOthers } from "./arp.js";
 import { layer2Loop } from "./bridges.js";
 import { asymmetricInvalid, conntrackFull, sourceValidation } from "./connections.js";
-import { managerTakesCni, networkdFlushed } from "./daemons.js";
+import { dhcpTakesCni, managerTakesCni, networkdFlushed } from "./daemons.js";
 import { defaultRouteTie, noDefaultRoute, unusableSource } from "./default-routes.js";
 import { memberDown, peerUrlStale, quorumLost } from "./etcd.js";
 import { firewallDropsPods, firewallDropsPorts } from "./filters.js";
 import { forwardDrop } from "./forwarding.js";
 import { advertisementsIgnored, gatewayNotOnLink } from "./gateways.js";
+import { portLeftBridge } from "./guests.js";
 import { deadGateway } from "./host-gw.js";
 import { duplicateMachineId, duplicateNodeIdentity } from "./identity.js";
 import { routeShadows } from "./longer-routes.js";
@@ -33,6 +34,7 @@ import { vridCollision, vrrpBlocked } from "./vrrp.js";
 /** Each cause is listed before its possible effects. */
 export const RULES: readonly (readonly [FaultClass, PasteRule])[] = [
   ["nic-failed", nicFailed],
+  ["port-left-bridge", portLeftBridge],
   ["host-answers-for-others", hostAnswersForOthers],
   [
     "duplicate-machine-id",
@@ -64,6 +66,7 @@ export const RULES: readonly (readonly [FaultClass, PasteRule])[] = [
   ],
   ["vip-not-on-announcing-node", vipNotOnAnnouncingNode],
   ["nm-manages-cni", bringing(managerTakesCni, cniRoutesMissing)],
+  ["dhcp-client-manages-cni", bringing(dhcpTakesCni, unusableSource, defaultRouteTie, cniRoutesMissing)],
   ["gateway-not-onlink", bringing(gatewayNotOnLink, noDefaultRoute)],
   ["default-route-unusable-source", unusableSource],
   ["default-route-metric-tie", bringing(defaultRouteTie, sourceValidation)],

@@ -1,8 +1,8 @@
-import { groupBy, grouped } from "#model/index.js";
+import { groupBy, grouped, isCniLink } from "#model/index.js";
 import { described, type Evidence, logged, said, settingsOf } from "../paste/evidence.js";
 import type { Line } from "../paste/pieces.js";
 import { namedAll, naming } from "./naming.js";
-import { by, given, linesOf, type PasteRule } from "./rule.js";
+import { by, byHost, given, linesOf, type PasteRule } from "./rule.js";
 
 /** networkd.conf(5), `ManageForeignRoutes` and `ManageForeignRoutingPolicyRules`. */
 export const networkdFlushed: PasteRule = (evidence) => {
@@ -79,4 +79,38 @@ export const managerTakesCni: PasteRule = (evidence) => {
     summary: `NetworkManager manages ${namedAll(lines.flatMap(({ text }) => link.exec(text)?.[0] ?? []))}, which the CNI owns. It can remove addresses and routes from any interface that is not listed in \`unmanaged-devices\`.`,
     lines,
   }));
+};
+
+/** What dhcpcd logs when it configures an interface: src/dhcp.c, `dhcp_bind`, and src/ipv4ll.c. */
+const CONFIGURED =
+  /(?:^| )([\w.-]+): (using static address|leased \d|using IPv4LL address|adding default route)/;
+/** flannel, pkg/ip/iface.go, `EnsureV4AddressOnLink`. */
+const REFUSED = /interface ([\w.-]+): link has incompatible addresses/;
+
+/** dhcpcd takes every interface unless told otherwise: dhcpcd.conf(5), `denyinterfaces`. */
+export const dhcpTakesCni: PasteRule = (evidence) => {
+  const acts = logged(evidence, CONFIGURED).flatMap((line) => {
+    const [, link = "", act = ""] = CONFIGURED.exec(line.text) ?? [];
+    return isCniLink(link) || /^veth[\da-f]{8}$/.test(link) ? { line, link, act } : [];
+  });
+  const refusals = logged(evidence, REFUSED).map((line) => ({
+    line,
+    link: REFUSED.exec(line.text)?.[1] ?? "",
+    act: "",
+  }));
+  return [...byHost([...acts, ...refusals]).values()].flatMap((own) => {
+    const isRefused = own.some(({ act }) => act === "");
+    const isAddressed = own.some(({ act }) => /static|leased/.test(act));
+    // Many working nodes have a link-local address on each interface.
+    if (!isRefused && own.every(({ act }) => act.includes("IPv4LL"))) return [];
+    const isSeen = own.some(({ act }) => act !== "");
+    const links = namedAll(own.map(by("link")));
+    return {
+      basis: isAddressed || (isSeen && isRefused) ? "fault" : "sign",
+      summary: isSeen
+        ? `\`dhcpcd\` configures ${links}, which the CNI owns. It adds addresses and routes to any interface that is not listed in \`denyinterfaces\`.`
+        : `flannel has found a foreign address on ${links}. A DHCP client such as \`dhcpcd\` may have added it.`,
+      lines: linesOf(own),
+    };
+  });
 };

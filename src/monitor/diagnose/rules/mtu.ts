@@ -1,12 +1,22 @@
 import { findOddMtus } from "#checks/index.js";
-import { DEFAULT_MTU, grouped } from "#model/index.js";
+import { DEFAULT_MTU, grouped, roleOfLink } from "#model/index.js";
 import { described, type Evidence, logged, said } from "../paste/evidence.js";
 import { kindOfLink } from "../paste/links.js";
 import type { Line } from "../paste/pieces.js";
 import { targetOf } from "../paste/replies.js";
 import { behind } from "../paste/words.js";
 import { aside, named, naming } from "./naming.js";
-import { by, byHost, distinct, given, hostOf, linesOf, type PasteRule, type Suspicion } from "./rule.js";
+import {
+  by,
+  byHost,
+  distinct,
+  given,
+  hostOf,
+  linesOf,
+  type PasteRule,
+  type Suspicion,
+  suspect,
+} from "./rule.js";
 
 /** Small packets pass and full ones do not. */
 export const mtuMismatch: PasteRule = (evidence) => {
@@ -38,6 +48,7 @@ export const mtuMismatch: PasteRule = (evidence) => {
     ...findTight(evidence, sizes).map((pair) => describe(pair, "fault")),
     ...findStacked(evidence, sizes, isStalled).map((pair) => describe(pair, isStalled ? "fault" : "sign")),
     ...(narrow.length > 0 ? narrow : uneven.map((all) => describe(all, isStalled ? "fault" : "sign"))),
+    ...findNarrowWires(evidence, sizes, isStalled),
   ];
   return [
     ...found,
@@ -127,6 +138,39 @@ function findTight(evidence: Evidence, sizes: readonly Size[]): readonly (readon
     });
 }
 
+/**
+ * Tunnels that fit one wire of their host, but not another that the nodes may use. Cilium sizes its tunnels for one device, and the
+ * routes choose the wire. flannel sends on the wire that it was sized for, so other tunnels need a symptom.
+ */
+function findNarrowWires(
+  evidence: Evidence,
+  sizes: readonly Size[],
+  isStalled: boolean,
+): readonly Suspicion[] {
+  const hasSymptom = isStalled || described(evidence, /\bfragment/i).length > 0;
+  const nodeIps = new Set(evidence.nodes.map(by("ip")));
+  const nodeLinks = byHost(evidence.addresses.filter(({ cidr }) => nodeIps.has(cidr.address)));
+  const bound = new Set(logged(evidence, /^vxlan id .* dev /).map(({ piece }) => piece.host));
+  return [...byHost(suspect(sizes))].flatMap(([host, own]) => {
+    const used = nodeLinks.get(host)?.map(by("link"));
+    const wires = own.filter(({ link }) => kindOfLink(link) === "wire" && roleOfLink(link) === null);
+    const [narrow] = wires.filter(({ link }) => used?.includes(link) ?? true).sort((a, b) => a.mtu - b.mtu);
+    // Beside jumbo frames, a wire with Ethernet's MTU is mostly for management.
+    if (narrow === undefined || (narrow.mtu >= DEFAULT_MTU && used === undefined && !hasSymptom)) return [];
+    const tunnels = own.filter(
+      (each) =>
+        kindOfLink(each.link) === "tunnel" &&
+        (roleOfLink(each.link)?.software === "Cilium" || (hasSymptom && !bound.has(host))) &&
+        isTooWide(each, narrow),
+    );
+    return given(tunnels, (tunnel) => ({
+      basis: used === undefined ? "sign" : "fault",
+      summary: `The tunnel ${named(tunnel.link)} has MTU ${tunnel.mtu}, which is too large for ${named(narrow.link)} with ${narrow.mtu}. Large packets between pods are fragmented or lost on that interface.`,
+      lines: linesOf([...tunnels, narrow]),
+    }));
+  });
+}
+
 /** A tunnel may run over a VPN if the operator mentions one. WireGuard on a low-MTU wire is harmful only if fragments are lost. */
 function findStacked(
   evidence: Evidence,
@@ -155,7 +199,7 @@ const VXLAN_LINK = /^(?:flannel\.|vxlan)/;
 const OVERHEADS = [
   [VXLAN_LINK, 50],
   [/^tunl/, 20],
-  [/^wg|^flannel-wg/, 60],
+  [/^(?:wg|flannel-wg|cilium_wg|wireguard\.cali)/, 60],
 ] as const;
 
 function isTooWide(inner: Size, outer: Size): boolean {
