@@ -1,4 +1,3 @@
-import { maskOutput } from "#formats/secrets/index.js";
 import { type Group, grouped } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
 import { FAULTS, faultIn } from "./catalog/faults.js";
@@ -20,9 +19,7 @@ const MAX_QUOTES = 8;
 
 /** The causes that the rules find in a paste, the likeliest first. */
 export function diagnosePaste(texts: readonly PastedText[]): Diagnosis {
-  const evidence = buildEvidence(
-    texts.flatMap((each) => parsePieces({ ...each, text: maskOutput(each.text) })),
-  );
+  const evidence = buildEvidence(texts.flatMap(parsePieces));
   const mixed = findMixedHosts(evidence);
   const causes = RULES.flatMap(([fault, find]) => {
     const weighed = find(evidence)
@@ -118,8 +115,8 @@ function findInterfaces(lines: readonly Line[], evidence: Evidence): readonly st
   return distinct([...parsed, ...printed]).filter((name) => name !== "");
 }
 
-function quote({ file, number, text, piece }: Line): Quote {
-  return { file, line: number, host: piece.host, text };
+function quote({ file, number, printed, piece }: Line): Quote {
+  return { file, line: number, host: piece.host, text: printed };
 }
 
 const MAX_SYMPTOMS = 400;

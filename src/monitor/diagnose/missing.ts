@@ -1,7 +1,7 @@
 import type { ConfirmableCause } from "./confirm.js";
 import type { Symptom } from "./diagnosis.js";
 import type { Evidence } from "./paste/evidence.js";
-import { isWhole, type Piece } from "./paste/pieces.js";
+import { answers, shows } from "./paste/given.js";
 import { namedAll } from "./rules/naming.js";
 
 const MAX_LOOKUPS = 2;
@@ -58,32 +58,11 @@ function scanForAnswers(cause: ConfirmableCause, { pieces }: Evidence): readonly
   });
 }
 
-/** A word in capitals is a placeholder. Its value is known to be correct only for output that the cause quotes. */
-function answers(piece: Piece, command: string, isQuoted: boolean): boolean {
-  if (/^ip (?:-br )?address$/.test(command)) return isWhole(piece, "address");
-  if (command === "ip link" && isWhole(piece, "address"))
-    return piece.lines.some(({ text }) => text.includes(" mtu "));
-  if (command === "ip route") return isWhole(piece, "route");
-  if (command === "ip rule") return isWhole(piece, "rule");
-  if (command === "ip neigh") return isWhole(piece, "neighbour");
-  if (command.startsWith("sysctl ") && isWhole(piece, "sysctl")) return true;
-  const desired = command.split(" ");
-  if (desired[0] === "sysctl" && desired.slice(1).every((key) => showsKey(piece, key))) return true;
-  const fits = (word: string, at: number): boolean =>
-    word === desired[at] || (isQuoted && /^[A-Z][A-Z-]+$/.test(desired[at] ?? ""));
-  return piece.command
-    .split(/ ?; ?/)
-    .map((each) => each.split(" "))
-    .some((words) => words.length === desired.length && words.every(fits));
-}
-
-function showsKey({ command, lines }: Piece, key: string): boolean {
-  return command.startsWith("sysctl ") && lines.some(({ text }) => text.startsWith(`${key} = `));
-}
-
 function askForState({ addresses, routes, policy, neighbours, pieces }: Evidence): readonly string[] {
   const looks = { "ip address": addresses, "ip route": routes, "ip rule": policy, "ip neigh": neighbours };
-  const absent = Object.entries(looks).flatMap(([command, facts]) => (facts.length === 0 ? [command] : []));
+  const absent = Object.entries(looks).flatMap(([command, facts]) =>
+    facts.length > 0 || pieces.some((piece) => answers(piece, command, false)) ? [] : [command],
+  );
   const isJson = pieces.some(
     ({ command, lines }) =>
       /^ip\b.* -j/.test(command) && lines.some(({ text }) => /^[[{]/.test(text) && text !== "[]"),
@@ -97,21 +76,22 @@ function askForState({ addresses, routes, policy, neighbours, pieces }: Evidence
 }
 
 function askForTraffic({ pieces }: Evidence, lost: readonly Symptom[]): readonly string[] {
-  const isAbsent = (pattern: RegExp): boolean => !pieces.some(({ command }) => pattern.test(command));
+  const isAbsent = (kind: Parameters<typeof shows>[1]): boolean =>
+    !pieces.some((piece) => shows(piece, kind));
   const lookups = lost
     .filter(
       ({ from, address }) =>
-        !pieces.some(({ host, command }) => host === from && command.endsWith(` get ${address}`)),
+        !pieces.some((piece) => piece.host === from && answers(piece, `ip route get ${address}`, false)),
     )
     .slice(0, MAX_LOOKUPS)
     .map(({ from, address }) => `the output of \`ip route get ${address}\` on ${namedAll([from])}`);
   const probes = [
-    ...(lost.length === 0 && isAbsent(/^ping/) ? ["ping"] : []),
-    ...(isAbsent(/\btcpdump\b/) ? ["tcpdump -ni any"] : []),
+    ...(lost.length === 0 && isAbsent("ping") ? ["ping"] : []),
+    ...(isAbsent("capture") ? ["tcpdump -ni any"] : []),
   ];
   const logs = [
-    ...(isAbsent(/\bdmesg\b|\bjournalctl\b.* -\w*k\b/) ? ["`journalctl -k`"] : []),
-    ...(isAbsent(/\bjournalctl\b.*k3s/) ? ["`journalctl -u 'k3s*'`"] : []),
+    ...(isAbsent("kernel") ? ["`journalctl -k`"] : []),
+    ...(isAbsent("k3s") ? ["`journalctl -u 'k3s*'`"] : []),
   ];
   return [
     ...lookups,

@@ -1,6 +1,9 @@
+import { maskOutput } from "#formats/secrets/index.js";
+import { splitPanes } from "./panes.js";
 import { remoteCommandOf, splitByHost } from "./parallel-shells.js";
+import { splitPrefixes } from "./prefixes.js";
 import { isDefaultHostname, type Prompt, parseHeading, parsePrompt, parseSsh } from "./prompts.js";
-import { clean, MAX_COLUMNS, type PastedBlock } from "./rows.js";
+import { clean, MAX_COLUMNS, type PastedBlock, type PastedRow } from "./rows.js";
 
 /** The flags of these commands are evidence themselves. */
 const SETS_UP = /\b(?:kubeadm init|k3s (?:server|agent)|INSTALL_K3S_EXEC)\b/;
@@ -21,12 +24,26 @@ interface Shell {
   remote: string | undefined;
 }
 
-/** Splits a text at prompts, headings and the host labels of parallel shells. */
+/** Splits a text at the borders of panes, prompts, headings and the host labels of parallel shells, and masks its secrets. */
 export function splitBlocks(text: string, host: string | undefined): readonly PastedBlock[] {
-  const rows = text
-    .split(/\r\n?|\n/)
-    .map((raw, at) => ({ number: at + 1, text: clean(raw) }))
-    .filter((row) => row.text !== "");
+  const panes = splitPanes(text).map((pane) => cleanRows(splitPrefixes(pane)));
+  const most = Math.ceil(MAX_COPIED / panes.reduce((sum, { length }) => sum + length, 0));
+  return panes.flatMap((rows) => splitAtPrompts(rows, host)).flatMap((each) => splitByHost(each, most));
+}
+
+/** Masking follows the removal of borders and prefixes, which would hide secrets. */
+function cleanRows(rows: readonly PastedRow[]): readonly PastedRow[] {
+  const lines = maskOutput(rows.map(({ text }) => withoutEdges(text)).join("\n")).split("\n");
+  return rows.map((row, at) => ({ ...row, text: clean(lines[at] ?? "") })).filter(({ text }) => text !== "");
+}
+
+/** The sides of a table in ASCII, which may be inside a frame or a log. */
+function withoutEdges(text: string): string {
+  const inner = text.replace(/^\s*\| ?/, "").trimEnd();
+  return inner.replace(/(?:\| {0,400})?\|$/, "");
+}
+
+function splitAtPrompts(rows: readonly PastedRow[], host: string | undefined): readonly PastedBlock[] {
   const lineAt = (at: number): string => rows[at]?.text.slice(0, MAX_COLUMNS) ?? "";
   const shell: Shell = { heading: host, last: host, login: null, remote: undefined };
   let block: PastedBlock = { label: host, command: "", rows: [] };
@@ -44,7 +61,7 @@ export function splitBlocks(text: string, host: string | undefined): readonly Pa
     block = next ?? block;
     if (next === null || SETS_UP.test(next.command)) block.rows.push(row);
   }
-  return blocks.flatMap((each) => splitByHost(each, Math.ceil(MAX_COPIED / rows.length)));
+  return blocks;
 }
 
 function leaveSession(shell: Shell, line: string): void {

@@ -112,6 +112,6 @@ export function settingsOf({ settings }: Evidence, key: RegExp, value = /./): re
 export function findSilentPeers(evidence: Evidence): readonly Line[] {
   return logged(
     evidence,
-    /^\| *[\d.]{7,15} *\|[^|]*\| *start *\|[^|]*\| *(?:Connect|Active)\b(?!.*Connection (?:refused|closed|reset))/,
+    /^[\d.]{7,15} *\|[^|]*\| *start *\|[^|]*\| *(?:Connect|Active)\b(?!.*Connection (?:refused|closed|reset))/,
   );
 }

@@ -58,7 +58,7 @@ export function parseLinks({ command, lines }: Piece): readonly LinkFact[] {
 
 /** A label is the link's name, or that and a colon: ip-address(8). */
 function labelOf(text: string): string | undefined {
-  const last = /^inet .* scope .*?([^\s:]+)(?::\S+)?$/.exec(text)?.[1];
+  const last = /^inet .* scope (?:.* )?(\w[^\s:]*)(?::\S+)?$/.exec(text)?.[1];
   return /^(?:global|link|host|dynamic|secondary)$/.test(last ?? "") ? undefined : last;
 }
 

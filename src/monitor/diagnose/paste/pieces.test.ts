@@ -4,7 +4,7 @@ import { parsePieces } from "./pieces.js";
 function outline(text: string, host: string | null = null): readonly string[] {
   return parsePieces({ file: "-", text, host }).map(
     ({ host, command, isTold, lines }) =>
-      `${host}|${isTold ? "told" : command}|${lines.map((line) => line.text).join("/")}`,
+      `${host}|${isTold ? "told" : command}|${lines.map((line) => line.printed).join("/")}`,
   );
 }
 
@@ -18,7 +18,7 @@ describe("A paste", () => {
     "ops@corp.example@n1:~$ ip route",
     "n1 (after the reboot)$ ip route",
     "desk$ ssh root@n1 'ip route'",
-    "$ ssh -i key n1 ip route",
+    "$ ssh -i id_rsa n1 ip route",
     "$ ssh -4tt -p 22 -l ops n1 sudo ip route",
     "$ ssh -p2222 -oBatchMode=yes -o 'ProxyCommand ssh gw nc %h %p' ops@n1 ip route",
     "$ ssh -J ops@gw n1 -p 22 -- ip route",
@@ -153,7 +153,7 @@ describe("A paste", () => {
   });
 
   it("does not mistake an `ssh` option value for a host", () => {
-    expect(outline("desk$ ssh -i key n1")).toEqual(["desk|ssh -i key n1|"]);
+    expect(outline("desk$ ssh -i id_rsa n1")).toEqual(["desk|ssh -i id_rsa n1|"]);
   });
 
   it("does not mistake a journal line for a prompt, and strips its control characters", () => {

@@ -25,7 +25,12 @@ export interface Piece {
 export interface Line {
   readonly file: string;
   readonly number: number;
+  /** What rules read. Of a log's prefix, it has only the name of a daemon. */
   readonly text: string;
+  /** With the whole prefix, for quoting. */
+  readonly printed: string;
+  /** The program that the journal names as its writer. */
+  readonly program: string | null;
   readonly piece: Piece;
 }
 
@@ -43,7 +48,7 @@ const GOOD =
 type Open = Piece & { readonly lines: Line[] };
 
 /**
- * Splits a text at its prompts. Text after `#` is a statement by the operator, except inside a displayed file. A journal line belongs
+ * Splits a text at its prompts, and masks its secrets. Text after `#` is a statement by the operator, except inside a displayed file. A journal line belongs
  * to the host that it names, unless that may be an alias of the host that printed it.
  */
 export function parsePieces({ file, text, host }: PastedText): readonly Piece[] {
@@ -65,24 +70,33 @@ function parseBlock(file: string, { label = UNNAMED, command: typed, rows }: Pas
     open(CHAT.test(line) ? UNNAMED : (TOLD.exec(line)?.[1] ?? label), "", true);
   const followJournal = (logged = "localhost"): void => {
     if (isSameHost(logged, current.host)) trustsJournal = true;
-    else if (trustsJournal && logged !== "localhost")
+    else if ((trustsJournal || logged.startsWith("pod/")) && logged !== "localhost")
       current = open(logged, NO_LOG.test(current.command) ? "" : current.command);
   };
   for (const { number, text } of expandJson(rows.map((row) => row.text))) {
     const line = text.slice(0, MAX_COLUMNS);
     if (isLeftOut(line, current)) continue;
-    followJournal(SYSLOG.exec(line)?.[1]);
+    const row = rows[number - 1];
+    const [head = "", logged = row?.host, program = null] = SYSLOG.exec(line) ?? [];
+    followJournal(logged);
     const piece = isTelling(line) ? tell(line) : current;
-    piece.lines.push({ file, number: rows[number - 1]?.number ?? number, text: line, piece });
+    piece.lines.push({
+      file,
+      number: row?.number ?? number,
+      text: program === null ? line : `${program}: ${line.slice(head.length)}`,
+      printed: `${row?.prefix ?? ""}${line}`,
+      program,
+      piece,
+    });
   }
   return pieces;
 }
 
 /** Whether a line may be the operator's prose: a statement, or a short note under a prompt that is not a log. */
-export function isInWords({ text, piece }: Line): boolean {
+export function isInWords({ program, piece }: Line): boolean {
   return (
     piece.isTold ||
-    (piece.lines.length <= 3 && !/journalctl|dmesg|sysctl/.test(piece.command) && !SYSLOG.test(text))
+    (piece.lines.length <= 3 && !/journalctl|dmesg|sysctl/.test(piece.command) && program === null)
   );
 }
 
@@ -92,7 +106,10 @@ export function isUnowned({ text, piece: { host, command, isTold } }: Line): boo
 }
 
 /** Whether a piece is a host's complete, unfiltered listing of one kind, such as `route`. A remark may follow the command. */
-export function isWhole({ command, lines }: Piece, kind: keyof typeof WHOLE): boolean {
+export function isWhole(
+  { command, lines }: Pick<Piece, "command" | "lines">,
+  kind: keyof typeof WHOLE,
+): boolean {
   return WHOLE[kind].test(command.replace(/ \(.*\)$/, "")) && !lines.some(({ text }) => LEFT_OUT.test(text));
 }
 

@@ -83,6 +83,11 @@ function hostOfLabel(label: string): string | undefined {
   return /^(?:-?(?:ba|z)?sh-[\d.]+|nix-shell|)$/.test(name) ? undefined : name;
 }
 
+/** Whether a command is one whose output people paste about a network. */
+export function isKnownCommand(command: string): boolean {
+  return PROGRAM.test(command.split(" ", 1).join());
+}
+
 /** Whether an installer gives this name to every host. */
 export function isDefaultHostname(name: string): boolean {
   return /^(?:localhost(?:\.localdomain)?|ubuntu|debian|fedora|nixos|kali|raspberrypi|vagrant|archlinux|alpine)$/.test(

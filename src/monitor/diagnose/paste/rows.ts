@@ -2,6 +2,10 @@
 export interface PastedRow {
   readonly number: number;
   readonly text: string;
+  /** What a log has put before the text. */
+  readonly prefix?: string | undefined;
+  /** The host or the pod that the prefix names. */
+  readonly host?: string | undefined;
 }
 
 /** The lines that one command printed. */
@@ -15,9 +19,9 @@ export interface PastedBlock {
 /** So much of a line is read: patterns may take the square of it. */
 export const MAX_COLUMNS = 1000;
 
-/** A journal line. Captures the host. */
+/** A journal line. Captures the host and the program. The times are those of `journalctl -o short-*`. */
 export const SYSLOG =
-  /^(?:[A-Z][a-z]{2} +\d+ [\d:.]{8,}|\d{4}-\d\d-\d\dT\S+) ([\w.-]+) (?:kernel|[\w.-]+\[\d+\]): /;
+  /^(?:[A-Z][a-z]{2} +\d+ [\d:.]{8,}|\d{4}-\d\d-\d\dT\S+|[A-Z][a-z]{2} [\d-]{10} [\d:]{8} \S+|\[ *\d+\.\d+\]|\d{10}\.\d+) ([\w.-]+) (kernel|[\w.-]+(?=\[))(?:\[\d+\])?:(?: |$)/;
 /** A message of a chat, with its minute and its writer. Logs have seconds, and their levels capitals. */
 export const CHAT = /^\[\d\d?:\d\d(?: ?[AP]M)?\] (?![A-Z]+:)[\p{L}@][\p{L}\d .@_-]{0,39}: /u;
 
@@ -29,10 +33,13 @@ const COLOURS =
 
 /** Removes colours, repeated spaces, and the quotation marks and code fences of a thread. */
 export function clean(raw: string): string {
-  return raw
-    .replace(ESCAPES, "")
-    .replace(COLOURS, "")
+  return withoutColours(raw)
     .replace(/\s+/g, " ")
     .replace(/^ ?(?:> ?)*(?:```.*)?/, "")
     .trim();
+}
+
+/** Keeps the columns that a terminal shows. */
+export function withoutColours(raw: string): string {
+  return raw.replace(ESCAPES, "").replace(COLOURS, "");
 }
