@@ -5,6 +5,7 @@ import { findInCommands, findInExec } from "./in-commands.js";
 import { findInComment } from "./in-comments.js";
 import { findInKeepalived } from "./in-keepalived.js";
 import { findInProse } from "./in-prose.js";
+import { findInYaml } from "./in-yaml.js";
 import { holdsSecrets } from "./names.js";
 import { type Finder, findWithin, matchAt, matchesOf, type Span } from "./spans.js";
 
@@ -66,8 +67,14 @@ export function findInOutput(text: string): readonly Span[] {
   );
   const keys = matchesOf(REJECTED_KEY, text).map(({ 0: key, index }): Span => [index, index + key.length]);
   const commands = [...findPlaced(text), ...findQuotedCommands(text)];
-  return [...settings, ...keys, ...findByName(text), ...findByForm(text), ...commands];
+  const blocks = matchesOf(YAML_BLOCK, text).flatMap(({ 0: block, index }) =>
+    findWithin(text, [index, index + block.length], findInYaml),
+  );
+  return [...settings, ...keys, ...blocks, ...findByName(text), ...findByForm(text), ...commands];
 }
+
+/** A key of YAML whose value is on the deeper lines below it, as in `token: |`. */
+const YAML_BLOCK = /^( *)[\w.-]+: +[|>][+-]?[ \r]*(?:\n\1 .*\r?)+/gm;
 
 function isSentence(line: string): boolean {
   return (

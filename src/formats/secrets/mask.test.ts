@@ -322,3 +322,9 @@ describe("A password that nothing names", () => {
     expectMasked(maskState, '{"ifalias":"ipmi admin:«hush»"}\n--comment "web/admin:http has no endpoints"\n');
   });
 });
+
+it("Output loses a secret in a YAML block, and keeps any other block", () => {
+  const block = (key: string) => `$ cat config.yaml\n${key}: |\n  Blue7Walrus42x\nnode-ip: 10.0.0.1\n`;
+  expect(maskOutput(block("token"))).toMatch(/^token: .*\n {2}secret-not-copied\nnode-ip: 10.0.0.1$/m);
+  expect(maskOutput(block("motd"))).toBe(block("motd"));
+});
