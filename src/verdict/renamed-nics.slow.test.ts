@@ -147,8 +147,27 @@ describe("`rename`", () => {
 
   it("fixes the present name without a reboot", async () => {
     const { step } = await planRename("ifupdown", "e0: e0");
-    expect(step).toMatchObject({ files: [{ at: "/etc/systemd/network/50-pointsman-e0.link" }] });
+    expect(step).toMatchObject({ files: [{ at: "/etc/systemd/network/00-pointsman-e0.link" }] });
     expect(step).not.toHaveProperty("renames");
+  });
+
+  describe("beside an installer's file", () => {
+    const PIN = "before/h/usr/local/lib/systemd/network/50-pmx-e0.link";
+
+    it("writes one that udev tries first", async () => {
+      const { step } = await planRename("ifupdown", "e0: lan0", { [PIN]: naming("e0") });
+      expect(step?.files.map(({ at }) => at)).toContain("/etc/systemd/network/00-pointsman-lan0.link");
+      expect(step?.renames).toEqual([{ from: "e0", to: "lan0" }]);
+    });
+
+    it("names that file if its other settings would get lost", async () => {
+      expect(
+        await planRename("ifupdown", "e0: lan0", { [PIN]: `${naming("e0")}MTUBytes=9000\n` }),
+      ).toMatchObject({
+        code: EXIT.refused,
+        text: expect.stringContaining("50-pmx-e0.link"),
+      });
+    });
   });
 
   it("edits the file that names the NIC already", async () => {

@@ -1,5 +1,5 @@
 import type { ChangeEntry } from "#formats/change/index.js";
-import { hasLinkFile, listNicNames } from "#formats/networkd/index.js";
+import { findOwnLinkFile, listNicNames } from "#formats/networkd/index.js";
 import { err, etcOf, linkName, linkOf, ok, type Result } from "#model/index.js";
 import { listHostFiles } from "#plan/file/index.js";
 import { hasTool, type Obstacle } from "#plan/guarded/index.js";
@@ -36,7 +36,7 @@ function renameOnHost(aim: HostAim, names: Request["names"]): Result<HostFiles, 
     });
   const old = readCopies(aim, etc);
   const texts = new Map(old);
-  const named = listNicNames(tree, etc, facts);
+  const named = listNicNames(tree, etc, facts).filter(({ source }) => source.file.startsWith(`${etc}/`));
   for (const [from, to] of [...names].filter(([one, other]) => hasName(aim, one) || !hasName(aim, other))) {
     const mac = findMac(aim, from, to);
     if (!mac.ok) return mac;
@@ -44,16 +44,18 @@ function renameOnHost(aim: HostAim, names: Request["names"]): Result<HostFiles, 
     const isNamed =
       named.some(({ nic }) => nic === from) || [...old.values()].some((text) => setsName(text, from));
     if (isNamed) continue;
-    if (hasLinkFile(tree, etc, facts, from)) return err(refuseSecondFile(from));
-    texts.set(`/etc/systemd/network/50-pointsman-${to}.link`, renderLinkFile(mac.value, to));
+    const other = findOwnLinkFile(tree, etc, facts, from);
+    if (other !== undefined) return err(refuseSecondFile(from, other));
+    // udev applies the first file by name, and installers pin NICs in files that a checkout lacks, such as `50-pmx-nic0.link`.
+    texts.set(`/etc/systemd/network/00-pointsman-${to}.link`, renderLinkFile(mac.value, to));
   }
   return ok(new Map([...texts].filter(([at, text]) => text !== old.get(at))));
 }
 
-function refuseSecondFile(nic: string): Obstacle {
+function refuseSecondFile(nic: string, file: string): Obstacle {
   return {
-    message: `Another \`.link\` file may be about \`${nic}\`, and udev applies only one file to a NIC.`,
-    hint: `Give the NIC a file of its own with those settings, its \`PermanentMACAddress=\` and \`Name=${nic}\`. Then plan again.`,
+    message: `\`${file}\` may be about \`${nic}\`, and udev applies only one file to a NIC.`,
+    hint: `Give the NIC a file of its own in /etc with those settings, its \`PermanentMACAddress=\` and \`Name=${nic}\`. Then plan again.`,
   };
 }
 

@@ -24,13 +24,17 @@ function findDaemonFile(tree: ConfigurationTree, folder: string): readonly strin
 }
 
 /** Reads files, and appends to each its drop-ins, `X.network.d/*.conf` in the order of their names. */
-export function readUnitFiles(tree: ConfigurationTree, paths: readonly string[]): readonly NetworkdFile[] {
-  return paths.map((path) => readFile(tree, path));
+export function readUnitFiles(
+  tree: ConfigurationTree,
+  paths: readonly string[],
+  listDropIns = (path: string): readonly string[] => dropInsOf(tree, path),
+): readonly NetworkdFile[] {
+  return paths.map((path) => readFile(tree, path, listDropIns(path)));
 }
 
-function readFile(tree: ConfigurationTree, path: string): NetworkdFile {
+function readFile(tree: ConfigurationTree, path: string, dropIns: readonly string[]): NetworkdFile {
   const issues: Issue[] = [];
-  const units = [path, ...dropInsOf(tree, path)].map((file) => readUnit(file, tree.read(file) ?? "", issues));
+  const units = [path, ...dropIns].map((file) => readUnit(file, tree.read(file) ?? "", issues));
   const unit = {
     sections: units.flatMap(({ sections }) => sections),
     malformed: units.flatMap(({ malformed }) => malformed),

@@ -8,7 +8,16 @@
 
 export { NETWORKD_FORMAT } from "./format.js";
 export { isHarmlessSection, SECTION_NAMES } from "./known-keys.js";
-export { hasLinkFile, isNamingFile, listNicNames, NAMING_FILES, type NicName } from "./nic-names.js";
+export {
+  findNamingFile,
+  findOwnLinkFile,
+  isNamingFile,
+  listNicNames,
+  NAMING_FILES,
+  type NamingFile,
+  type NicName,
+  type RunningNic,
+} from "./nic-names.js";
 export { readNetworkd, readUnits } from "./read.js";
 export type { NetworkdFile } from "./settings.js";
 export { parseNetworkdStatements } from "./statements.js";

@@ -1,10 +1,7 @@
-import { baseName, filesIn } from "#formats/reading/index.js";
 import type { ConfigurationTree, HostFacts, KnownPort, LinkName, Source } from "#model/index.js";
 import { portCandidate } from "./candidate.js";
-import type { LinkDocument } from "./document.js";
-import { readUnitFiles } from "./files.js";
 import { fitsOriginal } from "./link-files.js";
-import { parseFiles } from "./parse-files.js";
+import { readLinkFiles, readNamingRules } from "./udev-files.js";
 
 /** The name that udev gives a NIC at boot because of a file. */
 export interface NicName {
@@ -31,9 +28,7 @@ export function isNamingFile(path: string): boolean {
 /** The names that `.link` files and udev rules give a host's NICs, whichever program configures them. `etc` is its copy of /etc. */
 export function listNicNames(tree: ConfigurationTree, etc: string, host: HostFacts): readonly NicName[] {
   const links = readLinkFiles(tree, etc, host);
-  const rules = filesIn(tree, `${etc}/udev/rules.d`, /\.rules$/).flatMap((path) =>
-    parseRules(path, tree.read(path) ?? ""),
-  );
+  const rules = readNamingRules(tree, etc);
   const placed = new Set(host.ports.flatMap(({ mac }) => mac ?? []));
   const byLinkFile = (port: KnownPort): readonly NicName[] => {
     for (const file of links) {
@@ -50,36 +45,69 @@ export function listNicNames(tree: ConfigurationTree, etc: string, host: HostFac
   };
   // A rule's name wins, because systemd's own rule for `.link` files applies only while there is none (80-net-setup-link.rules).
   return host.ports.flatMap((port) => {
-    const rule = rules.findLast(({ mac }) => mac === port.mac);
+    const rule = rules.findLast(({ mac }) => mac !== null && mac === port.mac);
     return rule === undefined
       ? byLinkFile(port)
       : [{ nic: port.name, name: rule.name, source: rule.source, isCertain: true }];
   });
 }
 
-/** Whether one of a host's `.link` files may be about this NIC. udev applies only the first that is. */
-export function hasLinkFile(tree: ConfigurationTree, etc: string, host: HostFacts, nic: string): boolean {
+/**
+ * The path of a `.link` file that may be about this NIC, and that a new one should not displace: udev applies only the first. Those of
+ * installers and packages count only if they do more than name it.
+ */
+export function findOwnLinkFile(
+  tree: ConfigurationTree,
+  etc: string,
+  host: HostFacts,
+  nic: string,
+): string | undefined {
   const port = host.ports.find(({ name }) => name === nic);
+  if (port === undefined) return undefined;
   const placed = new Set(host.ports.flatMap(({ mac }) => mac ?? []));
-  return (
-    port !== undefined &&
-    readLinkFiles(tree, etc, host).some((file) => fitsOriginal(file, portCandidate(port), placed) !== false)
-  );
+  return readLinkFiles(tree, etc, host).find(
+    (file) =>
+      (file.source.file.startsWith(`${etc}/`) || file.settings.length > 0) &&
+      fitsOriginal(file, portCandidate(port), placed) !== false,
+  )?.source.file;
 }
 
-function readLinkFiles(tree: ConfigurationTree, etc: string, host: HostFacts): readonly LinkDocument[] {
-  const paths = filesIn(tree, `${etc}/systemd/network`, /\.link$/).filter(
-    (path) => !baseName(path).startsWith("."),
-  );
-  return parseFiles(readUnitFiles(tree, paths), { host, isFolder: true, otherLinks: [] }).links;
+/** A NIC as its host reports it. */
+export interface RunningNic extends KnownPort {
+  /** The `.link` file that udev has applied to it; null if it has no record. */
+  readonly applied: string | null;
 }
 
-/** Only the usual form, which matches a MAC address; udev(7). */
-function parseRules(file: string, text: string): readonly { mac: string; name: string; source: Source }[] {
-  return text.split("\n").flatMap((line, index) => {
-    const mac = /ATTRS?\{address\}=="([\da-f:]{17})"/.exec(line)?.[1];
-    const name = /\bNAME:?="([^"%$]+)"/.exec(line)?.[1];
-    if (mac === undefined || name === undefined || /^\s*#/.test(line)) return [];
-    return [{ mac, name, source: { file, line: index + 1, column: 1 } }];
-  });
+/** The file that decides a NIC's name at boot. */
+export interface NamingFile {
+  readonly path: string;
+  /** null if it leaves the name to a policy or to the kernel. */
+  readonly name: string | null;
+  /** The other keys of a `.link` file; null for a udev rule, which displaces none. */
+  readonly settings: readonly string[] | null;
+}
+
+/**
+ * That file among all of a host's own, which `tree` has from its root. If a file matches by something that is not known, such as
+ * `Path=`, udev's record decides, or else whether it gives the NIC's present name or its `next` one.
+ */
+export function findNamingFile(
+  tree: ConfigurationTree,
+  host: HostFacts,
+  nic: RunningNic,
+  next?: string,
+): NamingFile | null {
+  const isOwn = (name: string | undefined): boolean => name === nic.name || name === (next ?? nic.name);
+  const rule = readNamingRules(tree, "etc").findLast(({ mac, name }) =>
+    mac === null ? isOwn(name) : mac === nic.mac,
+  );
+  if (rule !== undefined) return { path: rule.source.file, name: rule.name, settings: null };
+  const file = readLinkFiles(tree, "etc", host).find(
+    (each) =>
+      each.source.file === nic.applied ||
+      (fitsOriginal(each, portCandidate(nic), new Set()) ?? isOwn(each.name?.value)),
+  );
+  if (file === undefined) return null;
+  const name = file.hasNamePolicy ? null : (file.name?.value ?? null);
+  return { path: file.source.file, name, settings: file.settings };
 }

@@ -36,10 +36,14 @@ export async function readHostFiles(
   cat "$file" 2>/dev/null || printf '\\002'
 done`;
   const read = await askHost(sessionOf, host, { script, words: [], timeoutMs: READING_MS });
-  if (!read.ok) return err(read.error.why);
-  const parts = read.value.stdout.split("\n\u0001").slice(1);
-  return ok(
-    new Map(parts.map((part) => [part.slice(0, part.indexOf("\n")), part.slice(part.indexOf("\n") + 1)])),
+  return read.ok ? ok(parseHostFiles(read.value.stdout)) : err(read.error.why);
+}
+
+/** The files in the output of such a script. */
+export function parseHostFiles(output: string): ReadonlyMap<string, string> {
+  const parts = output.split("\n\u0001").slice(1);
+  return new Map(
+    parts.map((part) => [part.slice(0, part.indexOf("\n")), part.slice(part.indexOf("\n") + 1)]),
   );
 }
 

@@ -107,7 +107,7 @@ it.each([
   ["/etc/modprobe.d/x.conf", [], ["boot-file:/etc/modprobe.d/x.conf"]],
   ["/etc/modprobe.d/x.conf", ["h1"], []],
   ["/etc/sysctl.d/x.conf", [], []],
-  ["/etc/systemd/network/50-pointsman-eth0.link", [], []],
+  ["/etc/systemd/network/00-pointsman-eth0.link", [], []],
 ])("A run that writes %s on two hosts and reboots %j stops for %j", async (path, booted, names) => {
   const persist = [{ kind: "file", path, before: null, text: "" }] as const;
   const steps = ["h1", "h2"].map((host) => ({ host: hostId(host), forward: [], revert: [], persist }));

@@ -22,6 +22,7 @@ import { listUntestedAtBoot } from "../../program/trial-boots.js";
 import type { CheckContext, PreflightFinding, PreflightRule } from "./check.js";
 import { changedHosts, failed, fine, warning } from "./finding.js";
 import { bootFiles, NETWORK_FILES, readHostFiles, UNREADABLE, withOwnFiles } from "./host-files.js";
+import { findLosingNames } from "./nic-names.js";
 import { readRuntimeState } from "./runtime-state.js";
 
 /** Some host boots with each file that only a boot reads. None that does needs a person to come back, or takes more with it than itself. */
@@ -31,8 +32,8 @@ export const reboots: PreflightRule = {
   appliesTo: ["proved", "guarded"],
   look: async (context) => {
     const { boots = [] } = context.program;
-    const untested = findUntestedFiles(context);
-    if (boots.length === 0) return untested;
+    const ofFiles = [...findUntestedFiles(context), ...(await findLosingNames(context))];
+    if (boots.length === 0) return ofFiles;
     const sources = await readLoginSources(context);
     const found = await inParallel(boots, 32, async (boot) => {
       const { host } = boot;
@@ -47,13 +48,13 @@ export const reboots: PreflightRule = {
         host,
       }));
     });
-    const findings = [...untested, ...found.flat(), ...noteThisMachine(context)];
+    const findings = [...ofFiles, ...found.flat(), ...noteThisMachine(context)];
     return findings.length === 0 ? [fine("The hosts can be rebooted unattended.")] : findings;
   },
 };
 
 /** Without a reboot, `rename` writes such a file only to keep a NIC's present name. */
-const KEEPS_NAME = /^\/etc\/systemd\/network\/50-pointsman-[^/]+\.link$/;
+const KEEPS_NAME = /^\/etc\/systemd\/network\/\d\d-pointsman-[^/]+\.link$/;
 
 /** No gate sees what such a file does, so every host would get it, and fail long after its timer has ended. */
 function findUntestedFiles({ program: { phases, boots = [] } }: CheckContext): readonly PreflightFinding[] {
