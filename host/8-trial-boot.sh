@@ -80,20 +80,27 @@ save_initramfs() {
 # An image is restored beside the new one, and then renamed.
 has_room_for() { [ "$(df -Pk /boot | awk 'NR == 2 { print $4 }')" -gt "$(du -k "$1" | cut -f 1)" ]; }
 restore_initramfs() {
-  local image has_changed=no
+  local image copy has_changed=no
   for image in $(names "$R/initramfs" ''); do
     if [ ! -f "/boot/$image" ] || same_text "$R/initramfs/$image" "/boot/$image"; then continue; fi
     has_changed=yes
-    # /boot may have no room for a second image. A torn one would not boot at all, so the new one then stays.
-    if ! { cp -p "$R/initramfs/$image" /boot/.pointsman-new && write_out /boot/.pointsman-new &&
-      mv -f /boot/.pointsman-new "/boot/$image" && write_out /boot; }; then
-      rm -f /boot/.pointsman-new
-      complain "\`/boot/$image\` was not restored"
-    fi
+    # A Raspberry Pi boots from a copy, such as initramfs8. Its FAT partition has no modes to preserve.
+    for copy in $(names /boot/firmware initr); do
+      if same_text "/boot/$image" "/boot/firmware/initr$copy"; then put_image "$R/initramfs/$image" "/boot/firmware/initr$copy"; fi
+    done
+    put_image "$R/initramfs/$image" "/boot/$image" -p
   done 2>/dev/null
   # Proxmox VE may boot from copies on the EFI partitions.
   if [ "$has_changed" = yes ] && [ -s /etc/kernel/proxmox-boot-uuids ]; then
     proxmox-boot-tool refresh >/dev/null 2>&1 || complain 'proxmox-boot-tool failed'
+  fi
+}
+# The partition may have no room for a second image. A torn one would not boot at all, so the new one then stays.
+put_image() { # SAVED TARGET [OPTION OF cp]
+  local beside="${2%/*}/.pointsman-new"
+  if ! { cp ${3:+"$3"} "$1" "$beside" && write_out "$beside" && mv -f "$beside" "$2" && write_out "${2%/*}"; }; then
+    rm -f "$beside"
+    complain "\`$2\` was not restored"
   fi
 }
 
@@ -193,6 +200,7 @@ list_cards() {
   done
 }
 # Prints the host's own interfaces, addresses, routes and rules as phrases. NICs and their VLANs have the names of before the boot.
+# The kernel lists a provider's old IPv6 prefix until it expires, and no boot brings it back. So any such prefix is as good as another.
 boot_facts() {
   {
     part old && cat "$R/cards"
@@ -214,6 +222,7 @@ function named(link,  parent) {
   return sub(/[.][0-9]+$/, "", parent) && parent in old_name ? old_name[parent] substr(link, length(parent) + 1) : link
 }
 function bare(address) { sub(/\/.*/, "", address); return address }
+function is_of_provider(address) { return address ~ /^[23][0-9a-f][0-9a-f][0-9a-f]:/ }
 /^\001/ { part = substr($1, 2); next }
 part == "old" { name_at[$1] = $2 }
 part == "new" && $1 in name_at { old_name[$2] = name_at[$1] }
@@ -226,10 +235,12 @@ part == "links" && named($2) !~ ENVIRON["OTHERS"] && after("master") !~ /^vmbr[0
   if (after("master") != "") print "port " link " of " after("master")
 }
 part == "addresses" && named($2) in own && after("scope") == "global" && !(bare($4) in moves) && !/ (temporary|mngtmpaddr)/ {
-  print "address " $4 " on " named($2)
+  if ($3 == "inet6" && / dynamic / && / deprecated /) next
+  print (/ dynamic / && is_of_provider($4) ? "a leased IPv6 address" : "address " $4) " on " named($2)
 }
 part == "routes" && after("table") != "local" && after("proto") ~ /^(|boot|kernel|static|dhcp)$/ && $1 !~ /^(fe80:|multicast$)/ {
   if (bare($1) in moves || after("dev") != "" && after("dev") != "lo" && !(named(after("dev")) in own)) next
+  if (/ expires / && is_of_provider($1)) { print "an advertised IPv6 prefix on " named(after("dev")); next }
   route = "route " $1 ($1 ~ /^(blackhole|unreachable|prohibit|throw)$/ ? " " $2 : "")
   for (i = 2; i < NF; i++) if ($i ~ /^(via|dev|table)$/) route = route " " $i " " ($i == "dev" ? named($(i + 1)) : $(i + 1))
   print route

@@ -15,5 +15,7 @@ fi
 guests=$(cat /proc/[0-9]*/comm 2>/dev/null | grep -cE '^(kvm|qemu-(system|kvm).*|lxc-start|cloud-hyperviso|firecracker)$')
 if [ "$guests" -gt 0 ]; then echo guests "$guests"; fi
 
-newest=$(for kernel in /boot/vmlinuz-[0-9]*; do [ -e "$kernel" ] && echo "${kernel#/boot/vmlinuz-}"; done | grep -v rescue | sort -V | tail -n 1)
+# Raspberry Pi OS installs a kernel for each kind of board, and the firmware boots the one for this board.
+board=$(uname -r | sed -n 's/.*-rpi-/-rpi-/p')
+newest=$(for kernel in /boot/vmlinuz-[0-9]*"$board"; do [ -e "$kernel" ] && echo "${kernel#/boot/vmlinuz-}"; done | grep -v rescue | sort -V | tail -n 1)
 if [ -n "$newest" ] && [ "$newest" != "$(uname -r)" ]; then echo kernel "$newest"; fi
