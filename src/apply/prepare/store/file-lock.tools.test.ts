@@ -141,11 +141,11 @@ describe("The holder of a lock", () => {
 
   it("is assumed to be running if it cannot be seen: on another machine, or in another PID namespace", () => {
     const own = ownIdentity();
-    expect(isRunning({ ...own, machine: "elsewhere" })).toBe("unknown");
+    expect(isRunning({ ...own, machine: "elsewhere", bootId: "other" })).toBe("unknown");
     expect(isRunning({ ...own, pidNamespace: "pid:[1]" })).toBe("unknown");
     const scratch = makeScratch();
     onTestFinished(scratch.remove);
-    const holder = { ...own, machine: "elsewhere", run: "far" };
+    const holder = { ...own, machine: "elsewhere", bootId: "other", run: "far" };
     writeFileSync(join(scratch.path, "lock.1"), JSON.stringify(holder));
     expect(takeLock(scratch.path, "near")).toEqual({
       kind: "taken",

@@ -9,3 +9,8 @@ it("A process has its start time from the kernel, and is not running once it has
   const ended = Number(execFileSync("sh", ["-c", "echo $$"], { encoding: "utf8" }));
   expect([own, { ...own, pid: ended, startTime: "" }].map(isRunning)).toEqual(["yes", "no"]);
 });
+
+it("A process of this boot is recognised after the machine has got another name", () => {
+  const own = { ...ownIdentity(), machine: "old-name" };
+  expect([own, { ...own, startTime: "1" }].map(isRunning)).toEqual(["yes", "no"]);
+});

@@ -1,5 +1,6 @@
 import { readFileSync, readlinkSync } from "node:fs";
 import { hostname } from "node:os";
+import { runProcessSync } from "#hosts/process/index.js";
 
 /** Identifies a process, so that one with the same PID, later or on another machine, is not mistaken for it. */
 export interface ProcessIdentity {
@@ -17,7 +18,7 @@ export interface ProcessIdentity {
 export function ownIdentity(): ProcessIdentity {
   return {
     machine: hostname(),
-    bootId: readQuietly("/proc/sys/kernel/random/boot_id").trim(),
+    bootId: readBootId().trim(),
     pidNamespace: readQuietly("/proc/self/ns/pid", readlinkSync),
     pid: process.pid,
     startTime: startTimeOf(process.pid) ?? "",
@@ -27,11 +28,20 @@ export function ownIdentity(): ProcessIdentity {
 /** Whether a process is still running; `unknown` if it ran on another machine, or in a PID namespace not visible from here. */
 export function isRunning(identity: ProcessIdentity): "yes" | "no" | "unknown" {
   const own = ownIdentity();
-  if (identity.machine !== own.machine) return "unknown";
-  if (identity.bootId !== own.bootId) return "no";
+  // A machine's name can change while it runs, as when macOS takes it from the network.
+  const hasBootIds = own.bootId !== "" && identity.bootId !== "";
+  const isThisBoot = hasBootIds && identity.bootId === own.bootId;
+  if (!isThisBoot && identity.machine !== own.machine) return "unknown";
+  if (hasBootIds && !isThisBoot) return "no";
   if (identity.pidNamespace !== own.pidNamespace) return "unknown";
   if (!isThere(identity.pid)) return "no";
   return startTimeOf(identity.pid) === (identity.startTime === "" ? null : identity.startTime) ? "yes" : "no";
+}
+
+function readBootId(): string {
+  if (process.platform !== "darwin") return readQuietly("/proc/sys/kernel/random/boot_id");
+  const { status, stdout } = runProcessSync(["/usr/sbin/sysctl", "-n", "kern.bootsessionuuid"]);
+  return status === 0 ? stdout.toString() : "";
 }
 
 /** kill(2) with signal 0; a process of another user is there too. */
