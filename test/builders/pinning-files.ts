@@ -124,6 +124,10 @@ forwarders {
     "5 manifest - 10.0.0.8",
     "8 metallb addresses 10.0.0.240-10.0.0.250",
   ],
+  "/var/lib/rancher/k3s/server/manifests/metallb/pools/lan.yaml": [
+    "addresses:\n- 10.0.0.230-10.0.0.239\n",
+    "2 metallb addresses 10.0.0.230-10.0.0.239",
+  ],
   "/etc/ufw/user.rules": [
     "### tuple ### allow tcp 22 0.0.0.0/0 any 10.0.0.0/24 in\n-A ufw-user-input -p tcp --dport 22 -s 10.0.0.0/24 -j ACCEPT\n",
     "2 firewall - 10.0.0.0/24",

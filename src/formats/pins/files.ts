@@ -164,8 +164,9 @@ export const FILE_SOURCES: readonly FileSource[] = [
   ),
   source(
     "manifest",
-    /\/(server|kubernetes)\/manifests\/[^/]+\.ya?ml$/,
-    `${both("DATA/server/manifests/*.y*ml")} /etc/kubernetes/manifests/*.y*ml`,
+    /\/(server\/manifests\/.+|kubernetes\/manifests\/[^/]+)\.ya?ml$/,
+    // k3s also applies the files of subdirectories (pkg/deploy/controller.go), and the kubelet does not.
+    `${both(...["", "*/", "*/*/", "*/*/*/"].map((below) => `DATA/server/manifests/${below}*.y*ml`))} /etc/kubernetes/manifests/*.y*ml`,
     {
       keys: "host|advertise-address|(listen|advertise|initial-advertise)-(client|peer)-urls|initial-cluster",
       kinds: { "kube-vip": "address|vip_address|vip_interface", metallb: "addresses|interfaces" },

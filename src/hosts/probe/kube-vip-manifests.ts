@@ -7,7 +7,7 @@ import type { SessionOf } from "./session.js";
 /** The directories from which a kubelet, k3s or RKE2 starts pods without the API server's help. */
 const FOLDERS = [
   "/etc/kubernetes/manifests",
-  "/var/lib/rancher/*/server/manifests",
+  ...["", "/*", "/*/*", "/*/*/*"].map((below) => `/var/lib/rancher/*/server/manifests${below}`),
   "/var/lib/rancher/*/agent/pod-manifests",
 ];
 
