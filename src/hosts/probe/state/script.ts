@@ -121,7 +121,9 @@ done
 PATH=$PATH:$k3s/aux:$k3s
 { has nft && has ipset; } || add_node_tools
 has ipset || borrow_ipset
-nf_rules nft.json nft -j list ruleset
+nft=nft
+case $(command -v nft) in "$k3s"/*) if nft -V 2>/dev/null | grep -q 'json:.*no'; then nft=nft-with-json; fi ;; esac
+nf_rules nft.json $nft -j list ruleset
 rules ipset.txt ipset save
 settings() {
   file=$1 folder=$2 out=; shift 2
