@@ -30,7 +30,7 @@ tend_boot_unit() {
   if [ -z "$(boot_duties)" ]; then drop_unit "$BOOT_UNIT" multi-user; return; fi
   printf '%s\n' '[Unit]' 'Description=Steps of a change by Pointsman that is under way' \
     'Wants=network-online.target' 'After=network-online.target' "RequiresMountsFor=$S" \
-    "Before=$NODE_UNIT_FILES" \
+    "Before=$NODE_UNIT_FILES$(list_renamed_units | awk '{ printf " %s.service", $0 }')" \
     '[Service]' 'Type=oneshot' "Environment=POINTSMAN_STATE=$S" "ExecStart=/bin/sh $S/pointsman-host booted" | install_unit "$BOOT_UNIT" multi-user
 }
 install_unit() { # NAME TARGET, with the text on standard input

@@ -174,13 +174,16 @@ export function serviceOfRole(
   return (os === "nixos" ? units?.onNixos : null) ?? units?.[role] ?? null;
 }
 
-/** The unit of a k3s node. */
-export function k3sUnitOf(role: "server" | "agent", os: string | undefined): string {
+/** The unit of a k3s node. A plan knows its `service`, but may have only the usual one for a role. */
+export function k3sUnitOf(role: "server" | "agent", os: string | undefined, service?: string | null): string {
+  if (service && distributionOfService(service) === "k3s" && service !== serviceOfRole("k3s", role))
+    return service;
   return serviceOfRole("k3s", role, os) ?? "k3s";
 }
 
 /** The distribution that a service belongs to. A plan file knows no more of it than the services of its hosts. */
 export function distributionOfService(service: string | null | undefined): Distribution {
+  if (service?.startsWith("k3s-")) return "k3s";
   const runs = (each: Distribution): boolean =>
     service === serviceOfRole(each, "server") || service === serviceOfRole(each, "agent");
   return KNOWN_DISTRIBUTIONS.find(runs) ?? "other";

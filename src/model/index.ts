@@ -353,6 +353,7 @@ export { addTo, cached, distinctBy, type Group, groupBy, grouped } from "./maps.
 export { memoized, memoizedSlot, withoutCaches } from "./memoized.js";
 export { nearestNames } from "./nearest-names.js";
 export { findNewNextHops } from "./next-hops.js";
+export { chooseUnit, findRenamedUnit, LIST_RENAMED_UNITS, listK3sUnits } from "./node-unit.js";
 export { INPUT_NAMES, notRead } from "./not-read.js";
 export type { StackOperation } from "./operation.js";
 export {

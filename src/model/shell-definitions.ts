@@ -12,6 +12,7 @@ import {
 import { shellQuote, singleQuote } from "#model/text/index.js";
 import { DISTRIBUTIONS, KNOWN_DISTRIBUTIONS, servicesOf } from "./distribution.js";
 import { CHECKING_TOOLS, NETWORK_TOOLS, PRIVATE_FILES, TOOL_FACTS } from "./format-facts.js";
+import { LIST_RENAMED_UNITS } from "./node-unit.js";
 
 /** A script of host/ with what it uses of the definitions below. They follow its opening comment, so that `#!` stays first. */
 export function withDefinitions(script: string): string {
@@ -65,6 +66,7 @@ function defineDistributions(): readonly Definition[] {
     },
     variable("NODE_UNITS", services.join(", ")),
     variable("NODE_UNIT_FILES", services.map((name) => `${name}.service`).join(" ")),
+    { name: "list_renamed_units", text: `list_renamed_units() (set +f && ${LIST_RENAMED_UNITS})` },
     variable("K3S_BIN", DISTRIBUTIONS.k3s.binDir ?? ""),
   ];
 }
@@ -82,7 +84,8 @@ function renderDistribution(name: (typeof KNOWN_DISTRIBUTIONS)[number]): string 
     etcd_authority: etcdTls.authority,
     etcd_client: etcdTls.client,
   }).map(([key, value]) => `${key}=${shellQuote(value)}`);
-  return `    ${servicesOf(name).join(" | ")}) ${assignments.join(" ")} ;;\n`;
+  const units = name === "k3s" ? ["k3s", "k3s-*"] : servicesOf(name);
+  return `    ${units.join(" | ")}) ${assignments.join(" ")} ;;\n`;
 }
 
 function defineFormats(): readonly Definition[] {

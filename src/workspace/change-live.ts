@@ -142,7 +142,8 @@ function carryChange(
   const { measurement: _, ...rest } = collected;
   const changed = joinLive(rest, after, state);
   const issues = [...changed.issues, ...lost];
-  const told = fleet === null ? snapshot : tellOwners(snapshot, fleet.clusters, servicesOf(fleet));
+  const told =
+    fleet === null ? snapshot : tellOwners(snapshot, fleet.clusters, servicesOf(fleet, configurations));
   const withPods = notePodMtus(snapshot, collected.snapshot, told);
   const unloaded = compareHosts(snapshot.hosts, { ...before, snapshot: booted.snapshot }, findUnloaded);
   const start = { directory, ...joined, snapshot: withPods, assumptions };

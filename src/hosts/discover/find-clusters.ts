@@ -1,6 +1,7 @@
 import { readK3s } from "#formats/k3s/index.js";
 import {
   configuredAddresses,
+  distributionOfService,
   type FlannelBackend,
   type HostId,
   hasRole,
@@ -202,12 +203,15 @@ function clusterOfServices(
   hosts: readonly FoundHost[],
   stoppedOf: (host: FoundHost) => string | null,
 ): readonly FoundCluster[] {
-  const running = (unit: string): readonly FoundHost[] =>
-    hosts.filter((host) => host.survey.active.has(unit) || stoppedOf(host) === unit);
+  const running = (is: (unit: string) => boolean): readonly FoundHost[] =>
+    hosts.filter((host) => [...host.survey.active, stoppedOf(host) ?? ""].some(is));
   const members = (list: readonly FoundHost[]): readonly FoundMember[] =>
     list.map(({ id }) => ({ host: id, podCidrs: [] }));
   const installer = installerOf("k3s");
-  const [asServer = [], asAgent = []] = installer.units.map(running);
+  const [, agentUnit] = installer.units;
+  const asAgent = running((unit) => unit === agentUnit);
+  // Only its settings show the role of a unit with any other name.
+  const asServer = running((unit) => unit !== agentUnit && distributionOfService(unit) === "k3s");
   const servers = asServer.filter(({ survey }) => readSettings(survey)?.role !== "agent");
   const agents = [...asAgent, ...asServer.filter((host) => !servers.includes(host))];
   if (servers.length === 0) return [];

@@ -103,3 +103,12 @@ describe("The activations of a host", () => {
     expect(problemsOf(FILES.netplan, vlan(20), vlan(20, 1400))).toEqual([]);
   });
 });
+
+it("The node's unit is restarted under its own name, and no other unit of k3s counts as it", () => {
+  const at = (name: string): string => `/etc/systemd/system/${name}.service`;
+  const files = ["k3s-node", "k3s-backup"].map((name) => ({ at: at(name), before: "", after: "" }));
+  expect(findActivations({ os: "debian", unit: "k3s-node", files })).toMatchObject({
+    activations: [{ tool: "k3s", save: expect.stringContaining("for u in k3s-node ") }],
+    unknownPaths: [at("k3s-backup")],
+  });
+});

@@ -13,6 +13,8 @@ import { findIgnoredOptions } from "./virtual-links.js";
 interface ChangedHost {
   readonly os: OperatingSystem;
   readonly files: readonly ActivatedFile[];
+  /** Its unit of k3s, if that has none of the usual names. */
+  readonly unit?: string | undefined;
 }
 
 interface FoundActivations {
@@ -24,8 +26,10 @@ interface FoundActivations {
 }
 
 /** The activations for the changed files of one host, in the order in which they must run. */
-export function findActivations({ os, files }: ChangedHost): FoundActivations {
-  const tools = TOOLS_OF[os] ?? SYSTEMD_TOOLS;
+export function findActivations({ os, files, unit }: ChangedHost): FoundActivations {
+  const tools = (TOOLS_OF[os] ?? SYSTEMD_TOOLS).map((tool) =>
+    tool === KUBERNETES && unit !== undefined ? buildKubernetes(unit) : tool,
+  );
   return {
     activations: tools.flatMap(([paths, build]) => {
       const own = files.filter(({ at }) => paths.test(at));
@@ -39,7 +43,12 @@ export function findActivations({ os, files }: ChangedHost): FoundActivations {
 /** Whether the file at a path can set the interfaces, addresses or routes of a host or its node. */
 export function configuresNetwork(at: string): boolean {
   const tools = [...NETWORK_TOOLS, OPENWRT_NETWORK, KUBERNETES];
-  return tools.some(([paths]) => paths.test(at)) && !/\/rancher\/[^/]+\/registries\.ya?ml$/.test(at);
+  // Any of these may be the unit that runs the node.
+  const usual = at.replace(/\/k3s-[\w-]+/, "/k3s");
+  return (
+    tools.some(([paths]) => paths.test(at) || paths.test(usual)) &&
+    !/\/rancher\/[^/]+\/registries\.ya?ml$/.test(at)
+  );
 }
 
 type Tool = readonly [
@@ -48,12 +57,15 @@ type Tool = readonly [
   findProblems?: (files: readonly ActivatedFile[]) => readonly string[],
 ];
 
-const KUBERNETES: Tool = [
-  new RegExp(
-    String.raw`^/etc/(rancher/${NODE_PROGRAM_PATTERN}/(config|registries|config\.yaml\.d/[^/]+)\.ya?ml|(default|sysconfig|systemd/system)/${NODE_PROGRAM_PATTERN}(-agent|-server)?(\.service(\.env|\.d/[^/]+\.conf)?)?)$`,
-  ),
-  kubernetes,
-];
+function buildKubernetes(renamed?: string): Tool {
+  const units = [`${NODE_PROGRAM_PATTERN}(-agent|-server)?`, ...(renamed ? [RegExp.escape(renamed)] : [])];
+  const paths = new RegExp(
+    String.raw`^/etc/(rancher/${NODE_PROGRAM_PATTERN}/(config|registries|config\.yaml\.d/[^/]+)\.ya?ml|(default|sysconfig|systemd/system)/(${units.join("|")})(\.service(\.env|\.d/[^/]+\.conf)?)?)$`,
+  );
+  return [paths, (files) => kubernetes(files, renamed)];
+}
+
+const KUBERNETES = buildKubernetes();
 
 const OPENWRT_NETWORK: Tool = [/^\/etc\/config\/network$/, () => UCI_NETWORK];
 

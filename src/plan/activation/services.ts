@@ -109,10 +109,10 @@ export function startKeepalived(): Activation {
 }
 
 /** Restarts the unit of k3s or RKE2 that runs. Its name is saved, because it may no longer run when the undo needs it. */
-export function kubernetes(files: readonly ActivatedFile[]): Activation {
+export function kubernetes(files: readonly ActivatedFile[], renamed?: string): Activation {
   const names = files.flatMap(({ at }) => /^\/etc\/(?:systemd\/system|\w+)\/(.*)/.exec(at)?.[1] ?? []);
   const program = NODE_PROGRAMS.findLast((each) => names.some((name) => name.startsWith(each))) ?? "k3s";
-  const units = servicesOf(program);
+  const units = [...(renamed === undefined ? [] : [renamed]), ...servicesOf(program)];
   const unit = '"$(cat "$SAVED/unit")"';
   const hasUnitFile = files.some(({ at }) => at.startsWith("/etc/systemd/"));
   const restart = inTurn(hasUnitFile ? "systemctl daemon-reload" : "", `systemctl restart ${unit}`);

@@ -4,6 +4,7 @@ import {
   DISTRIBUTIONS,
   err,
   type FleetHost,
+  findRenamedUnit,
   type NodeProgram,
   ok,
   type RequestedFile,
@@ -22,7 +23,7 @@ interface HostWork {
 
 /** A host's activations: its system, the known tools, the operator's commands, and last its node, which needs all of those. */
 export function chooseActivations(
-  { os }: FleetHost,
+  host: FleetHost,
   { files, switchesSystem, restarts, requested }: HostWork,
 ): Result<Activation[], string> {
   const changed = files
@@ -37,7 +38,11 @@ export function chooseActivations(
     restarts === null
       ? []
       : [{ at: `${DISTRIBUTIONS[restarts].configDir}/config.yaml`, before: "", after: "" }];
-  const { activations, problems } = findActivations({ os, files: [...changed, ...ofNode] });
+  const { activations, problems } = findActivations({
+    os: host.os,
+    unit: findRenamedUnit(host),
+    files: [...changed, ...ofNode],
+  });
   if (problems[0] !== undefined) return err(problems[0]);
   return ok([
     ...(switchesSystem ? [NIXOS_ACTIVATION] : []),
@@ -48,6 +53,7 @@ export function chooseActivations(
 }
 
 /** Whether Pointsman knows how to activate a file at this path. */
-export function hasTool({ os }: FleetHost, at: string): boolean {
-  return findActivations({ os, files: [{ at, before: "", after: "" }] }).unknownPaths.length === 0;
+export function hasTool(host: FleetHost, at: string): boolean {
+  const files = [{ at, before: "", after: "" }];
+  return findActivations({ os: host.os, unit: findRenamedUnit(host), files }).unknownPaths.length === 0;
 }

@@ -2,6 +2,7 @@ import {
   type EtcdOperation,
   type Host,
   K3S_DROP_IN,
+  k3sUnitOf,
   type NodeProgram,
   type Operation,
   serviceOfRole,
@@ -68,9 +69,13 @@ export function dropInOf(program: NodeProgram): string {
 }
 
 /**
- * Adapts a step's line to its host. If that reads its settings from a different file, the drop-in is next to that file.
+ * Adapts a step's line to its host's unit. If that reads its settings from a different file, the drop-in is next to that file.
  */
-export function withDropInOf({ owners }: Pick<Host, "owners">, line: string): string {
+export function withDropInOf({ owners }: Pick<Host, "owners">, usual: string): string {
+  const line = usual.replaceAll(
+    "`systemctl restart k3s`",
+    `\`systemctl restart ${k3sUnitOf("server", undefined, owners?.service)}\``,
+  );
   const file = owners?.configFile;
   if (file === undefined) return line;
   const own = (): string => `${file}.d/${K3S_DROP_IN}`;

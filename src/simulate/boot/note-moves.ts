@@ -54,7 +54,10 @@ function mapEnds(ends: Ends<Network>, map: (own: Snapshot, other: Snapshot) => S
 
 function noteMembers(fleet: Fleet, ends: Ends<Network>): Ends<Network> {
   const tell = ({ snapshot }: Network): Snapshot =>
-    withConfigFiles(tellOwners(snapshot, fleet.clusters, servicesOf(fleet)), ends.after);
+    withConfigFiles(
+      tellOwners(snapshot, fleet.clusters, servicesOf(fleet, ends.before.configurations)),
+      ends.after,
+    );
   const told = { before: tell(ends.before), after: tell(ends.after) };
   const noted = [
     ...withOtherUnit(fleet, told),
@@ -74,7 +77,7 @@ function noteIpv6(fleet: Fleet, ends: Ends<Network>): Ends<Network> {
   const known = fleet.clusters.filter(({ distribution, podCidrs }) => distribution !== "other" && podCidrs);
   if (known.length === 0) return ends;
   const note = (own: Network, other: Network): Network => {
-    const { hosts } = tellOwners(own.snapshot, fleet.clusters, servicesOf(fleet));
+    const { hosts } = tellOwners(own.snapshot, fleet.clusters, servicesOf(fleet, ends.before.configurations));
     const members = known
       .flatMap(({ servers, agents }) => [...servers, ...agents])
       .flatMap(({ host }) => hosts.get(host) ?? []);
@@ -103,7 +106,9 @@ function noteKubelets(fleet: Fleet, ends: Ends<Network>): Ends<Network> {
     ({ distribution, flannelPods }) => DISTRIBUTIONS[distribution].storesAddresses || flannelPods,
   );
   if (clusters.length === 0) return ends;
-  const told = mapEnds(ends, (snapshot) => tellOwners(snapshot, fleet.clusters, servicesOf(fleet)));
+  const told = mapEnds(ends, (snapshot) =>
+    tellOwners(snapshot, fleet.clusters, servicesOf(fleet, ends.before.configurations)),
+  );
   const noted = clusters.flatMap((cluster) =>
     [...cluster.servers, ...cluster.agents].flatMap(({ host }) => {
       const [before, after] = [told.before.snapshot.hosts.get(host), told.after.snapshot.hosts.get(host)];
@@ -131,9 +136,12 @@ function withOtherUnit(fleet: Fleet, told: Ends<Snapshot>): readonly Ends<Host>[
   return fleet.clusters.flatMap(({ servers, agents, distribution }) =>
     [...servers, ...agents].flatMap(({ host }, index) => {
       const [before, after] = [told.before.hosts.get(host), told.after.hosts.get(host)];
-      const isUsual =
-        before?.owners?.configFile === undefined &&
-        (index < servers.length || before?.owners?.service === serviceOfRole(distribution, "agent"));
+      const service = before?.owners?.service;
+      const hasUsualUnit =
+        index < servers.length
+          ? !service?.startsWith("k3s-")
+          : service === serviceOfRole(distribution, "agent");
+      const isUsual = before?.owners?.configFile === undefined && hasUsualUnit;
       return before === undefined || after === undefined || isUsual ? [] : [{ before, after }];
     }),
   );

@@ -94,7 +94,7 @@ export function deriveSnapshot(
   }
   const filtered = deriveFirewalls(hosts, configurations, clusters);
   issues.push(...filtered.issues);
-  const told = tellOwners({ hosts: filtered.hosts, segments }, clusters, servicesOf(fleet));
+  const told = tellOwners({ hosts: filtered.hosts, segments }, clusters, servicesOf(fleet, configurations));
   return { snapshot: claimBootedRoutes(told, booted), configurations, issues, assumptions };
 }
 

@@ -1,4 +1,4 @@
-import { groupBy, KNOWN_DISTRIBUTIONS, servicesOf } from "#model/index.js";
+import { distributionOfService, groupBy } from "#model/index.js";
 import type { ObservedFact } from "./fact.js";
 
 /** What the host prints about its listening sockets. */
@@ -23,10 +23,6 @@ const DHCP_CLIENT_PORTS = [68, 546];
 /** The control groups of pods and containers. */
 const CONTAINERS = /kubepods|\/(?:docker|libpod|cri-containerd|crio)[-/][0-9a-f]{12}|\/lxc[./]/;
 
-const RUNTIME_UNITS = [...KNOWN_DISTRIBUTIONS.flatMap(servicesOf), "containerd", "docker"].map(
-  (name) => `${name}.service`,
-);
-
 /**
  * One fact for each port of the host's own programs, whatever its addresses: a program follows those by itself. Left out are the ports of
  * clients, of Kubernetes and containers, and of tunnels, which have no process.
@@ -43,10 +39,15 @@ export function parseListeners({ sockets, groups, clientPorts }: ListenerLines):
     .flatMap(({ protocol, isLocal, port, program, pid }) => {
       const group = groupsByPid.get(pid)?.join("\n") ?? "";
       const unit = pid === "1" ? "init.scope" : (/[^/]+\.service/.exec(group)?.[0] ?? "");
-      if (CONTAINERS.test(group) || RUNTIME_UNITS.includes(unit)) return [];
+      if (CONTAINERS.test(group) || isOfRuntime(unit)) return [];
       const name = `${protocol} port ${port}${isLocal ? " of localhost" : ""}`;
       return { kind: "listener", link: "", name, value: "", program, unit };
     });
+}
+
+function isOfRuntime(unit: string): boolean {
+  const name = unit.replace(/\.service$/, "");
+  return name === "containerd" || name === "docker" || distributionOfService(name) !== "other";
 }
 
 interface Socket {

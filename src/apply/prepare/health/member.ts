@@ -1,5 +1,5 @@
 import { askHost, type SessionOf, TOOL_PATH } from "#hosts/probe/index.js";
-import { type HostId, SET_ETCD_HOST } from "#model/index.js";
+import { type HostId, LIST_RENAMED_UNITS, SET_ETCD_HOST } from "#model/index.js";
 import { say } from "./messages.js";
 
 /**
@@ -39,7 +39,7 @@ elif has etcdctl; then
   ask etcdctl etcdctl --endpoints="http://$etcd_host:2379" --command-timeout=4s endpoint health
 else echo nothing; fi
 if [ "\${code:-1}" = 0 ] && has get; then get "$url/metrics" 2>/dev/null | grep -E '^etcd_server_(is_learner|has_leader) '
-elif [ "$(systemctl is-active k3s.service 2>/dev/null)" = active ]; then echo 'k3s active'; fi
+elif systemctl is-active k3s.service $(${LIST_RENAMED_UNITS}) 2>/dev/null | grep -qx active; then echo 'k3s active'; fi
 `;
 
 const MEMBER_MS = 12_000;

@@ -17,6 +17,7 @@ import {
   k3sUnitOf,
   ok,
   type Result,
+  type Snapshot,
 } from "#model/index.js";
 import { formatIp, formatPrefix } from "#model/ip/index.js";
 import {
@@ -75,7 +76,12 @@ export function buildRunProgram(ready: ReadyPlan, request: BuildRequest): Result
   if (!policy.ok) return policy;
   const strategy = plan.strategy ?? "live";
   const changed = phases.value.flatMap(({ steps }) => steps.map(({ host }) => host));
-  const services = servicesToStop(strategy, request.fleet, stopsFor(strategy, ready.steps.flat(), changed));
+  const services = servicesToStop(
+    strategy,
+    request.fleet,
+    states[0],
+    stopsFor(strategy, ready.steps.flat(), changed),
+  );
   if (!services.ok) return services;
   const { fleet, thisMachine = null } = request;
   const boots = chooseBoots({ ready, fleet, thisMachine, phases: all, pairs, policy: policy.value });
@@ -135,7 +141,7 @@ export function foreseeRefusal(plan: PlanFile, ways: Ways, fleet: Fleet | null):
   const parts = [
     buildPhases(ready, request, []),
     buildGuardedPhases(ready, request, []),
-    ...(fleet === null ? [] : [servicesToStop(plan.strategy ?? "live", fleet, () => false)]),
+    ...(fleet === null ? [] : [servicesToStop(plan.strategy ?? "live", fleet, start, () => false)]),
   ];
   return parts.flatMap((part) => (part.ok ? [] : [part.error]))[0] ?? null;
 }
@@ -285,6 +291,7 @@ function tighten(gate: RunPhase["gate"]): RunPhase["gate"] {
 function servicesToStop(
   strategy: Strategy,
   fleet: Fleet | null,
+  start: Snapshot,
   isStopped: (member: HostId) => boolean,
 ): Result<readonly HostServices[], Failure> {
   if (strategy === "live") return ok([]);
@@ -300,6 +307,9 @@ function servicesToStop(
   return ok(
     members
       .filter(({ host }) => isStopped(host))
-      .map(({ host, role }) => ({ host, units: [`${k3sUnitOf(role, systems.get(host))}.service`] })),
+      .map(({ host, role }) => ({
+        host,
+        units: [`${k3sUnitOf(role, systems.get(host), start.hosts.get(host)?.owners?.service)}.service`],
+      })),
   );
 }

@@ -53,6 +53,33 @@ function nodeLines({ phases }: RunProgram, phase: number, way: "forward" | "reve
   return commands.filter(([first]) => first.startsWith("node-")).map((words) => words.join(" "));
 }
 
+describe("The run for nodes whose units have other names", () => {
+  const unit = (role: string): string => `[Service]\nExecStart=/usr/local/bin/k3s ${role}\n`;
+  const filesFor = (entry: string): Readonly<Record<string, string>> => {
+    const files = withChange(entry);
+    const fleet = (files["pointsman.yaml"] ?? "")
+      .replace("{ k3s: s1.yaml }", "{ k3s: s1/k3s-main.service }, $&")
+      .replace("{ k3s: a1.yaml }", "{ k3s: a1/units }, $&");
+    const units = { "s1/k3s-main.service": unit("server"), "a1/units/k3s-node.service": unit("agent") };
+    return { ...files, ...units, "pointsman.yaml": fleet };
+  };
+
+  it("restarts those units", () => {
+    const commands = programFor(filesFor("flannelBackend: host-gw")).phases.flatMap(({ steps }) =>
+      steps.flatMap(({ host, forward }) =>
+        forward.flatMap(([first, name]) => (first === "node-restart" ? `${host} ${name}` : [])),
+      ),
+    );
+    expect([...new Set(commands)].toSorted()).toEqual(["a1 k3s-node", "s1 k3s-main", "s2 k3s", "s3 k3s"]);
+  });
+
+  it("stops those units for a full stop", () => {
+    const { services } = programFor(filesFor("flannelBackend: host-gw"), {}, "full-stop");
+    expect(services).toContainEqual({ host: "a1", units: ["k3s-node.service"] });
+    expect(services).toContainEqual({ host: "s1", units: ["k3s-main.service"] });
+  });
+});
+
 describe("The run for a new flannel backend", () => {
   const program = programOf("flannelBackend: host-gw");
 

@@ -126,7 +126,7 @@ const DAEMON_FILE = /^(?:frr|Quagga|zebra|(?:bgp|ospf6?|rip(?:ng)?|isis|eigrp|st
 /** The format of a file that adds to the host in whose directory it is. */
 function extraFormat(path: string, matches: Repository["matches"]): ConfigFormat | null {
   if (/^(?:k3s[-_])?config\.yaml$/.test(baseName(path)) && matches(path, K3S_KEY)) return "k3s";
-  if (/(?:(?:k3s|rke2)\/config\.yaml|\bk3s(?:-agent)?\.service)$/.test(path)) return "k3s";
+  if (/(?:(?:k3s|rke2)\/config\.yaml|\bk3s(?:-agent|-node|-server)?\.service)$/.test(path)) return "k3s";
   if (DAEMON_FILE.test(baseName(path)) && matches(path, ROUTE_SOURCE)) return "routing";
   return /(?:^|\/)(?:host|cluster)\.fw$/.test(path) ? "proxmox" : null;
 }

@@ -3,6 +3,7 @@ import {
   CLOUD_INIT_WRITES_NETWORK,
   DISTRIBUTIONS,
   IS_RESOLV_CONF_GENERATED,
+  LIST_RENAMED_UNITS,
   NODE_PROGRAMS,
   programPaths,
   servicesOf,
@@ -78,10 +79,11 @@ dpkg-query -W -f '\${Status} \${Package} \${Version}\\n' netplan.io netplan-gene
 [ ! -d /etc/pve ] || fact proxmox
 ${CLOUD_INIT_WRITES_NETWORK} || fact disowned cloud-init
 [ ! -f /etc/network/.pve-ignore.interfaces ] && [ ! -f /etc/systemd/network/.pve-ignore.eth0.network ] || fact disowned proxmox-container
-for unit in systemd-networkd NetworkManager networking ${NODE_PROGRAMS.flatMap(servicesOf).join(" ")} snap.microk8s.daemon-kubelite kubelet keepalived; do
+node_units="${NODE_PROGRAMS.flatMap(servicesOf).join(" ")} $(${LIST_RENAMED_UNITS})"
+for unit in systemd-networkd NetworkManager networking $node_units snap.microk8s.daemon-kubelite kubelet keepalived; do
   [ "$(systemctl is-active "$unit" 2>/dev/null)" != active ] || fact active "$unit"
 done
-for unit in ${NODE_PROGRAMS.flatMap(servicesOf).join(" ")}; do
+for unit in $node_units; do
   [ "$(systemctl is-enabled "$unit" 2>/dev/null)" != enabled ] || fact enabled "$unit"
 done
 [ "$(systemctl is-active NetworkManager 2>/dev/null)" != active ] || (

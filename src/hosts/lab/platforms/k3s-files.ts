@@ -2,7 +2,9 @@ import { CONFIG_FORMATS } from "#formats/index.js";
 import {
   type ConfigurationFile,
   cached,
+  chooseUnit,
   DISTRIBUTIONS,
+  listK3sUnits,
   NODE_PROGRAM_PATTERN,
   placeOnHost,
   roleOf,
@@ -47,7 +49,8 @@ export function k3sFiles(
   if (cluster === null || facts === null) return [];
   const { distribution } = cluster;
   const role = roleOf(cluster, host.host.id) ?? "server";
-  const name = `${serviceOfRole(distribution, role, isNixos ? "nixos" : undefined)}.service`;
+  const usual = serviceOfRole(distribution, role, isNixos ? "nixos" : undefined);
+  const name = `${chooseUnit(listK3sUnits(host.host, host.configuration.k3s), usual)}.service`;
   const program = `${FOLDER}/${DISTRIBUTIONS[distribution].program}`;
   const started = programOfUnit(copied.find(({ path }) => path === unitPath(name)));
   return [

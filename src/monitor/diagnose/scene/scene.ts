@@ -110,9 +110,9 @@ function inUse(lan: readonly PlacedAddress[]): readonly PlacedAddress[] {
   return lan.filter(({ link, address }) => used.has(link) && address.origin !== "temporary");
 }
 
-function findUnit({ fleet }: Network, host: HostId): string | null {
+function findUnit({ fleet, configurations }: Network, host: HostId): string | null {
   const cluster = fleet?.clusters.find((each) => roleOf(each, host) !== null);
-  return fleet && cluster ? servicesOf(fleet)(cluster, host) : null;
+  return fleet && cluster ? servicesOf(fleet, configurations)(cluster, host) : null;
 }
 
 function findGateways(hosts: readonly Host[], { ownersOf }: Topology): ReadonlySet<HostId> {

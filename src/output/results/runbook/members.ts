@@ -28,7 +28,7 @@ export function unitOf({ clusters }: PlanView, host: HostView): string {
   const { name, os, service } = host;
   if (service !== undefined && DISTRIBUTIONS[distributionOf(host)].units?.onNixos === undefined)
     return service;
-  return k3sUnitOf(clusters.some(({ agents }) => agents.includes(name)) ? "agent" : "server", os);
+  return k3sUnitOf(clusters.some(({ agents }) => agents.includes(name)) ? "agent" : "server", os, service);
 }
 
 /** The hosts that commands change, in the order they are changed. */
