@@ -33,7 +33,13 @@ async function chooseFor(entry: string, reboots?: RunPolicy["reboots"], more = "
   return withFiles({ "plan.json": stdout, "pointsman.yaml": fleetText }, (folder) => {
     const ready = need(readReadyPlan(join(folder, "plan.json")));
     const { fleet } = need(loadFleet(join(folder, "pointsman.yaml")));
-    const request = { runId: "r", fleet, systems: new Map(), openTree: () => ok(null) };
+    const request = {
+      runId: "r",
+      fleet,
+      thisMachine: fleet.operator,
+      systems: new Map(),
+      openTree: () => ok(null),
+    };
     const program = buildRunProgram(ready, { ...request, policy: reboots ? { reboots } : {} });
     return program.ok ? (program.value.boots ?? []).map(({ host }) => host).join(" ") : program.error.message;
   });
