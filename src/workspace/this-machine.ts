@@ -1,7 +1,6 @@
 import { hostname } from "node:os";
 import { z } from "zod";
-import { TOOL_PATH } from "#hosts/probe/index.js";
-import { runProcessSync } from "#hosts/process/index.js";
+import { runProcessSync, TOOL_PATH } from "#hosts/process/index.js";
 import {
   configuredAddresses,
   type Fleet,

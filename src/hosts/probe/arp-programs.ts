@@ -1,7 +1,7 @@
+import { TOOL_PATH } from "#hosts/process/index.js";
 import { grouped, type HostId } from "#model/index.js";
 import type { ArpProgram } from "#model/probes/index.js";
 import { askHost } from "./ask-host.js";
-import { TOOL_PATH } from "./ping-script.js";
 import type { SessionOf } from "./session.js";
 
 /**

@@ -1,10 +1,10 @@
+import { TOOL_PATH } from "#hosts/process/index.js";
 import type { HostId } from "#model/index.js";
 import { type NamedTarget, nameTarget } from "#model/probes/index.js";
 import { askHost } from "./ask-host.js";
 import { HEADER_BYTES, STARTING_MS } from "./ask-pings.js";
 import { say } from "./messages.js";
 import type { PairReading } from "./pair-reading.js";
-import { TOOL_PATH } from "./ping-script.js";
 import type { SessionOf } from "./session.js";
 
 /**

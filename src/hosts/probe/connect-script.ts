@@ -1,4 +1,4 @@
-import { TOOL_PATH } from "./ping-script.js";
+import { TOOL_PATH } from "#hosts/process/index.js";
 
 /**
  * Opens a TCP connection to each `ADDRESS:PORT` argument concurrently, and closes it without sending data. The first argument is the

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { packagePath } from "#disk/index.js";
-import { TOOL_PATH } from "./ping-script.js";
+import { TOOL_PATH } from "#hosts/process/index.js";
 
 const RESOLVER_FUNCTIONS = packagePath("host/read/resolver.sh");
 

@@ -1,8 +1,9 @@
+import { TOOL_PATH } from "#hosts/process/index.js";
 import { DEFAULT_MTU, distinctBy, type HostId, hasRole, ok, type Result, roleOfLink } from "#model/index.js";
 import { formatIp, offsetIp, parseIPv4 } from "#model/ip/index.js";
 import { askHost, type NoAnswer } from "./ask-host.js";
 import { askPings, SMALL_PING, STARTING_MS } from "./ask-pings.js";
-import { PINGS_AT_ONCE, TOOL_PATH } from "./ping-script.js";
+import { PINGS_AT_ONCE } from "./ping-script.js";
 import type { SessionOf } from "./session.js";
 
 /** A running pod with a network of its own. */

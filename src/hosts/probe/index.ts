@@ -11,6 +11,7 @@
  * - `state`: prints the network state of a host.
  */
 
+export { TOOL_PATH } from "#hosts/process/index.js";
 export { askArpPrograms } from "./arp-programs.js";
 export { askDnsServers, askRecords, askResolver, type HostResolver } from "./ask-dns.js";
 export type { NoAnswer, ScriptAnswer, ScriptQuestion } from "./ask-host.js";
@@ -28,7 +29,6 @@ export type { MeasureOptions } from "./measure-cells.js";
 export { measureCells } from "./measure-cells.js";
 export { measurePairs, rememberRefusals } from "./measure-pairs.js";
 export { withNodeTools } from "./node-tools.js";
-export { TOOL_PATH } from "./ping-script.js";
 export { type PathProbe, sendProbes } from "./send-probes.js";
 export type { ProbeSession, SessionOf } from "./session.js";
 export { askComponents } from "./state/ask-components.js";

@@ -1,7 +1,7 @@
+import { TOOL_PATH } from "#hosts/process/index.js";
 import type { HostId } from "#model/index.js";
 import type { KubeVipManifest } from "#model/probes/index.js";
 import { askHost } from "./ask-host.js";
-import { TOOL_PATH } from "./ping-script.js";
 import type { SessionOf } from "./session.js";
 
 /** The directories from which a kubelet, k3s or RKE2 starts pods without the API server's help. */

@@ -1,8 +1,8 @@
+import { TOOL_PATH } from "#hosts/process/index.js";
 import type { HostId } from "#model/index.js";
 import type { HolderSighting } from "#model/probes/index.js";
 import { askHost } from "./ask-host.js";
 import { inParallel } from "./in-parallel.js";
-import { TOOL_PATH } from "./ping-script.js";
 import type { SessionOf } from "./session.js";
 
 /** What one host knows of an address. */

@@ -14,4 +14,5 @@ export {
   shellCodeOf,
   startProcess,
 } from "./start-process.js";
+export { TOOL_PATH } from "./tool-path.js";
 export { TOO_LATE, within } from "./within.js";

@@ -1,7 +1,7 @@
+import { TOOL_PATH } from "#hosts/process/index.js";
 import type { HostId, NodeComponent } from "#model/index.js";
 import { askHost } from "../ask-host.js";
 import { STARTING_MS } from "../ask-pings.js";
-import { TOOL_PATH } from "../ping-script.js";
 import type { SessionOf } from "../session.js";
 import { COMPONENTS_SCRIPT, parseComponents } from "./components.js";
 

@@ -1,9 +1,9 @@
 import { IPV6_LINK_KEYS } from "#formats/iproute2/index.js";
 import { QUORUM_SCRIPT } from "#formats/quorum/index.js";
+import { TOOL_PATH } from "#hosts/process/index.js";
 import { DISTRIBUTIONS, IS_RESOLV_CONF_GENERATED, SET_ETCD_HOST } from "#model/index.js";
 import { withResolverFunctions } from "../dns-scripts.js";
 import { withNodeTools } from "../node-tools.js";
-import { TOOL_PATH } from "../ping-script.js";
 import { CNI_SCRIPT } from "./cni.js";
 import { COMPONENTS_SCRIPT } from "./components.js";
 
