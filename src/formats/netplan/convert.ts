@@ -42,6 +42,7 @@ import { isInHardware, isWired, reportGaps, reportKeyfiles } from "./gaps.js";
 import { say } from "./messages.js";
 import { isHardware, type NetplanNames, nameDevices } from "./names.js";
 import { findMasters, type Master } from "./ports.js";
+import { reportStrays } from "./profile-files.js";
 
 /** One link of the host with its definition. */
 interface Bound {
@@ -61,7 +62,7 @@ export function convertNetplan(document: NetplanDocument, host: HostFacts | unde
     names,
     host,
   );
-  issues.push(...reportGaps(devices, links), ...reportKeyfiles(document, host));
+  issues.push(...reportGaps(devices, links), ...reportKeyfiles(document, host), ...reportStrays(devices));
   const rules = links.flatMap((link) =>
     link.device.rules.map((rule) => convertRule(rule, ruleTableOf(link))),
   );

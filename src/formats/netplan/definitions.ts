@@ -7,6 +7,7 @@ import { type Evaluator, OLDEST, report, reportFor } from "./evaluate.js";
 import { addFields, entriesOf, fieldsOf, itemsOf, joinFields, scalarsIn, textOf } from "./fields.js";
 import { VXLAN_KEYS } from "./grammar-tunnels.js";
 import { say } from "./messages.js";
+import { isProfileFile } from "./profile-files.js";
 
 /** The settings from the files read so far. */
 export interface Definitions {
@@ -57,6 +58,9 @@ function reportMissing(all: Definitions, pass: Pass): void {
   for (const [id, { source, by }] of pass.missing) {
     if (all.patchPorts.has(id)) continue;
     const isOptional = ["vlans", "virtual-ethernets"].includes(by.kind) && rendererOf(all, by) !== "networkd";
+    // The versions under which NetworkManager writes such a file accept it.
+    const isSaved = isProfileFile(source.file) && all.judge.host?.versions.netplan === undefined;
+    if (isOptional && isSaved) continue;
     if (isOptional) reportFor(all.judge, OLDEST, say.undefinedInterface(source, id));
     else report(all.judge, say.undefinedInterface(source, id));
   }

@@ -10,6 +10,7 @@ import type { LinkName } from "#model/index.js";
 import type { NetplanDevice } from "./document.js";
 import { type NetplanDevices, partsOf } from "./edit-device.js";
 import { fieldsOf, textOf } from "./fields.js";
+import { passthroughOf } from "./profile-files.js";
 
 /** What a definition says if it has nothing to say. */
 export const BARE = { dhcp4: "false" };
@@ -82,8 +83,21 @@ export function dropKeys(
 export function setUnaddressed(opened: NetplanDevices, link: LinkName, isUnaddressed: boolean): Proposal {
   const device = deviceOf(opened, link);
   if (device?.renderer !== "NetworkManager") return [];
-  const patch = { networkmanager: { passthrough: { "ipv4.method": isUnaddressed ? "disabled" : null } } };
-  if (isUnaddressed) return patchDevice(fileFor(opened, link), device, patch);
-  const method = textOf(fieldsOf(fieldsOf(device.fields, "networkmanager"), "passthrough"), "ipv4.method");
-  return method?.value === "disabled" ? dropKeys(opened, link, device, patch) : [];
+  if (isUnaddressed)
+    return patchDevice(fileFor(opened, link), device, passing(device, { "ipv4.method": "disabled" }));
+  const isDisabled = textOf(passthroughOf(device), "ipv4.method")?.value === "disabled";
+  return isDisabled ? dropKeys(opened, link, device, passing(device, { "ipv4.method": null })) : [];
+}
+
+/** The patch that sets or removes keys of `passthrough`. Those of an access point would take precedence, so they go. */
+export function passing({ fields }: NetplanDevice, passthrough: YamlPatch): YamlPatch {
+  const none = Object.fromEntries(Object.keys(passthrough).map((key) => [key, null]));
+  const points = fieldsOf(fields, "access-points")
+    .keys()
+    .map((ssid) => [ssid, { networkmanager: { passthrough: none } }] as const);
+  const isOfWifi = fields.has("access-points") && Object.keys(passthrough).length > 0;
+  return {
+    networkmanager: { passthrough },
+    ...(isOfWifi && { "access-points": Object.fromEntries(points) }),
+  };
 }

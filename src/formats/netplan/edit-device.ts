@@ -30,6 +30,8 @@ import { filesAt } from "./read.js";
 
 /** A host's files and their merged content. */
 export interface NetplanDevices extends Pick<NetplanDocument, "devices" | "renderer"> {
+  readonly tree: ConfigurationTree;
+  readonly path: string;
   readonly files: readonly YamlFile[];
   readonly names: NetplanNames;
   /** What the definitions for NetworkManager do. */
@@ -46,6 +48,8 @@ export function openDevices(tree: ConfigurationTree, path: string): NetplanDevic
     tree.host,
   );
   return {
+    tree,
+    path,
     files: files.flatMap((file) => openYaml(file, tree.read(file) ?? "") ?? []),
     devices,
     renderer,
@@ -61,10 +65,15 @@ export interface DevicePart {
 }
 
 /** A link's definition and the files that contribute to it, in merge order. */
-export function partsOf({ files, devices, names }: NetplanDevices, link: LinkName): readonly DevicePart[] {
-  return devices
-    .filter((device) => names.get(device.id)?.includes(link))
-    .flatMap((device) => files.flatMap((file) => partsIn(file, device)));
+export function partsOf(opened: NetplanDevices, link: LinkName): readonly DevicePart[] {
+  return opened.devices
+    .filter((device) => opened.names.get(device.id)?.includes(link))
+    .flatMap((device) => partsOfDevice(opened, device));
+}
+
+/** A definition in each of the files that contribute to it. */
+export function partsOfDevice({ files }: NetplanDevices, device: NetplanDevice): readonly DevicePart[] {
+  return files.flatMap((file) => partsIn(file, device));
 }
 
 /** A file has several parts if a key is repeated. */
@@ -97,32 +106,48 @@ export type PlacedNode =
     }
   | { readonly kind: "value"; readonly part: DevicePart; readonly pair: Pair; readonly scalar: Scalar }
   /** A value of `networkmanager.passthrough`, which NetworkManager gets in place of what the definition says. */
-  | { readonly kind: "passed"; readonly part: DevicePart; readonly scalar: Scalar };
+  | {
+      readonly kind: "passed";
+      readonly device: NetplanDevice;
+      readonly part: DevicePart;
+      readonly map: YAMLMap;
+      readonly pair: Pair;
+      readonly scalar: Scalar;
+    };
 
 /** The node at a location in any of the files; aliases lead to the definition that contains their anchor. */
 export function nodeAtPlace({ files, devices }: NetplanDevices, place: Source): PlacedNode | null {
   for (const file of files.filter(({ path }) => path === place.file)) {
     const offset = offsetOf(file.text, place);
-    for (const part of devices.flatMap((device) => partsIn(file, device))) {
-      const found = offset === null ? null : nodeInPart(part, offset);
-      if (found !== null) return found;
-    }
+    for (const device of devices)
+      for (const part of partsIn(file, device)) {
+        const found = offset === null ? null : nodeInPart(device, part, offset);
+        if (found !== null) return found;
+      }
   }
   return null;
 }
 
-function nodeInPart(part: DevicePart, offset: number): PlacedNode | null {
+function nodeInPart(device: NetplanDevice, part: DevicePart, offset: number): PlacedNode | null {
   for (const pair of part.map.items) {
     const { value } = pair;
     if (isScalar(value) && startOf(value) === offset) return { kind: "value", part, pair, scalar: value };
     const item = isSeq(value) ? indexItems(value).get(offset) : undefined;
     if (isSeq(value) && item !== undefined) return { kind: "item", part, pair, list: value, item };
   }
-  const passthrough = pairOf(pairOf(part.map, "networkmanager")?.value, "passthrough")?.value;
-  const scalar = isMap(passthrough)
-    ? passthrough.items.find(({ value }) => startOf(value) === offset)?.value
-    : null;
-  return isScalar(scalar) ? { kind: "passed", part, scalar } : null;
+  for (const map of passthroughsIn(part)) {
+    const pair = map.items.find(({ value }) => startOf(value) === offset);
+    if (isScalar(pair?.value)) return { kind: "passed", device, part, map, pair, scalar: pair.value };
+  }
+  return null;
+}
+
+/** The `passthrough` of a definition, and those of its access points. */
+export function passthroughsIn({ map }: DevicePart): readonly YAMLMap[] {
+  const points = valuesOf([map], "access-points")
+    .filter(isMap)
+    .flatMap(({ items }) => items.map(({ value }) => value));
+  return ["networkmanager", "passthrough"].reduce(valuesOf, [map, ...points]).filter(isMap);
 }
 
 /** An address with options is the key of a mapping. */

@@ -15,8 +15,12 @@ import {
   setScalar,
   type YamlFile,
 } from "#formats/editing/index.js";
+import type { LinkName } from "#model/index.js";
 import type { NetplanDevice } from "./document.js";
+import { deviceOf } from "./edit-definition.js";
 import { type DevicePart, homeOf, type NetplanDevices, openDevices, partsOf } from "./edit-device.js";
+import { booleanOf, fieldsOf } from "./fields.js";
+import { passthroughOf } from "./profile-files.js";
 
 /** A value below a definition. An empty list removes it. */
 type Setting = readonly [keys: readonly string[], value: string | readonly string[]];
@@ -27,34 +31,60 @@ type Setting = readonly [keys: readonly string[], value: string | readonly strin
  */
 export const writeNetplanDns: DnsWriter = (tree, path, dns) => {
   const opened = openDevices(tree, path);
-  const device = opened.devices.find(({ id }) => opened.names.get(id)?.includes(dns.link));
+  const device = deviceOf(opened, dns.link);
   if (device === undefined) return [];
-  return joinRewrites(tree, function* (now) {
-    for (const setting of settingsOf(device, dns)) {
-      // Only the YAML is read again: netplan refuses the files while one family has its override and the other does not.
-      const files = opened.files.flatMap((file) => openYaml(file.path, now().read(file.path) ?? "") ?? []);
-      yield setInParts(partsOf({ ...opened, files }, dns.link), setting);
-    }
-  });
+  const passed = [...(dns.servers === null ? [] : ["dns"]), ...(dns.search === null ? [] : ["dns-search"])];
+  const hiding = passed.flatMap((key) => [`ipv4.${key}`, `ipv6.${key}`]);
+  return writeSettings(opened, dns.link, [...withoutPassed(device, hiding), ...settingsOf(device, dns)]);
 };
 
 /** Switches `dhcp4`. */
-export function proposeDhcp(devices: NetplanDevices, { link, to }: DhcpEdit): readonly Proposal[] {
-  return [setInParts(partsOf(devices, link), [["dhcp4"], String(to)])];
+export function proposeDhcp(opened: NetplanDevices, { link, to }: DhcpEdit): readonly Proposal[] {
+  const device = deviceOf(opened, link);
+  const hiding = device === undefined ? [] : withoutPassed(device, ["ipv4.method"]);
+  const written = writeSettings(opened, link, [[["dhcp4"], String(to)], ...hiding]);
+  return "found" in written ? [] : [written];
+}
+
+function writeSettings(
+  opened: NetplanDevices,
+  link: LinkName,
+  settings: readonly Setting[],
+): ReturnType<typeof joinRewrites> {
+  return joinRewrites(opened.tree, function* (now) {
+    for (const setting of settings) {
+      // Only the YAML is read again: netplan refuses the files while one family has its override and the other does not.
+      const files = opened.files.flatMap((file) => openYaml(file.path, now().read(file.path) ?? "") ?? []);
+      yield setInParts(partsOf({ ...opened, files }, link), setting);
+    }
+  });
+}
+
+/** Removes keys from `passthrough`, where they would hide netplan's own. */
+function withoutPassed(device: NetplanDevice, keys: readonly string[]): readonly Setting[] {
+  return keys
+    .filter((key) => passthroughOf(device).has(key))
+    .flatMap((key) => [[], ...pointsOf(device)].map((holder): Setting => [[...holder, ...PASSED, key], []]));
+}
+
+const PASSED = ["networkmanager", "passthrough"];
+
+function pointsOf({ fields }: NetplanDevice): readonly (readonly string[])[] {
+  return [...fieldsOf(fields, "access-points").keys()].map((ssid) => ["access-points", ssid]);
 }
 
 /** `use-dns` has no effect under NetworkManager, and networkd needs the same overrides for both families; netplan(5). */
-function settingsOf(
-  { renderer, dynamic }: NetplanDevice,
-  { servers, search, usesLease }: LinkDns,
-): readonly Setting[] {
+function settingsOf(device: NetplanDevice, { servers, search, usesLease }: LinkDns): readonly Setting[] {
+  const { renderer, dynamic } = device;
   const families = dynamic.flatMap(({ protocol }) =>
     /^dhcp/.test(protocol) ? (/6/.test(protocol) ? 6 : 4) : [],
   );
-  const ofLease = (family: number): Setting =>
-    renderer === "networkd"
-      ? [[`dhcp${family}-overrides`, "use-dns"], usesLease ? [] : "false"]
-      : [["networkmanager", "passthrough", `ipv${family}.ignore-auto-dns`], usesLease ? [] : "true"];
+  const ofLease = (family: number): readonly Setting[] => {
+    if (renderer === "networkd") return [[[`dhcp${family}-overrides`, "use-dns"], usesLease ? [] : "false"]];
+    const key = `ipv${family}.ignore-auto-dns`;
+    if (booleanOf(passthroughOf(device), key) === !usesLease) return [];
+    return [...withoutPassed(device, [key]), [[...PASSED, key], usesLease ? [] : "true"]];
+  };
   const list = (key: string, items: readonly string[] | null): readonly Setting[] =>
     items === null
       ? []
@@ -62,7 +92,7 @@ function settingsOf(
   return [
     ...list("addresses", servers),
     ...list("search", search),
-    ...(usesLease === null ? [] : families.map(ofLease)),
+    ...(usesLease === null ? [] : families.flatMap(ofLease)),
   ];
 }
 

@@ -3,10 +3,12 @@ import {
   dropItem,
   type LinkEditOf,
   type LinkWriter,
+  type Proposal,
   pairOf,
   type Rewrites,
   setEmptyList,
   stepwiseWriter,
+  type YamlFile,
   type YamlPatch,
   yamlWord,
 } from "#formats/editing/index.js";
@@ -18,13 +20,16 @@ import {
   deviceOf,
   dropKeys,
   fileFor,
+  passing,
   patchDevice,
   setUnaddressed,
   withDevices,
 } from "./edit-definition.js";
-import { type NetplanDevices, openDevices, partsOf } from "./edit-device.js";
+import { type NetplanDevices, openDevices, partsOf, partsOfDevice } from "./edit-device.js";
 import { moveSettings } from "./edit-move.js";
+import { defineProfile, isProfile, needsProfile, parentOfProfile } from "./edit-profile.js";
 import { fieldsOf } from "./fields.js";
+import { isProfileFile, passthroughOf } from "./profile-files.js";
 
 type Now = () => NetplanDevices;
 
@@ -39,18 +44,27 @@ export const writeNetplanLinks: LinkWriter = stepwiseWriter(openDevices, {
       yield setUnaddressed(now(), edit.link, true);
   },
   remove: (now, { link }) =>
-    withDevices(now(), [link], (device) => now().files.map((file) => patchDevice(file, device, null))),
+    withDevices(now(), [link], (device) => now().files.map((file) => removeFrom(now(), file, device))),
   options,
   join: (now, { link, master }) =>
     withDevices(now(), [master, link], function* (device, port) {
-      yield patchDevice(fileFor(now(), master, link), device, { interfaces: [yamlWord(port.id)] });
+      // A saved profile lists no ports: each of them names its controller.
+      const controller = {
+        "connection.master": yamlWord(master),
+        "connection.slave-type": device.kind.slice(0, -1),
+      };
+      yield isProfile(now(), device) || isProfile(now(), port)
+        ? patchDevice(fileFor(now(), link), port, passing(port, controller))
+        : patchDevice(fileFor(now(), master, link), device, { interfaces: [yamlWord(port.id)] });
       if (port.renderer === "NetworkManager") yield setUnaddressed(now(), link, false);
     }),
   leave: (now, edit) =>
     withDevices(now(), [edit.master, edit.link], (master, port) => leave(now, edit, master, port)),
   parent: (now, { link, to }) =>
     withDevices(now(), [link, to], (device, lower) => [
-      patchDevice(fileFor(now(), link, to), device, { link: yamlWord(lower.id) }),
+      isProfile(now(), device) || isProfile(now(), lower)
+        ? patchDevice(fileFor(now(), link), device, { link: parentOfProfile(lower, to) })
+        : patchDevice(fileFor(now(), link, to), device, { link: yamlWord(lower.id) }),
     ]),
   vlans: (now, { link, isVlanAware }) => {
     const source = deviceOf(now(), link)?.source ?? null;
@@ -67,18 +81,18 @@ function* add(now: Now, { link, type, attributes, mac, mtu }: LinkEditOf<"add">)
       yield patchDevice(fileFor(now(), link), device, own);
     });
   if (type.kind === "vlan")
-    return yield* withDevices(now(), [type.lower], (lower) => [
-      patchDevice(
-        fileFor(now(), type.lower),
-        { kind: "vlans", id: link },
-        { ...rendererLike(now(), lower), id: String(type.id), link: yamlWord(lower.id), ...own },
-      ),
-    ]);
+    return yield* withDevices(now(), [type.lower], (lower) => {
+      const [vlan, id] = [{ kind: "vlans", id: link } as const, String(type.id)];
+      if (needsProfile(now(), lower))
+        return defineProfile(now, vlan, { id, link: parentOfProfile(lower, type.lower), ...own });
+      const keys = { ...rendererLike(now(), lower), id, link: yamlWord(lower.id), ...own };
+      return [patchDevice(fileFor(now(), type.lower), vlan, keys)];
+    });
   yield* definePrimary(now, attributes);
   const stated = { ...(type.kind === "bond" && { "bond.mode": type.mode }), ...attributes };
   const parameters = parametersOf(stated, (port) => idOf(now(), port));
   yield* define(
-    now(),
+    now,
     { kind: SECTIONS[type.kind], id: link },
     {
       ...(type.kind === "ethernet" ? BARE : { interfaces: [] }),
@@ -89,24 +103,47 @@ function* add(now: Now, { link, type, attributes, mac, mtu }: LinkEditOf<"add">)
 }
 
 /** A definition may only name those of its own and earlier files, so it goes into the last file with a possible port. */
-function* define(
-  opened: NetplanDevices,
-  device: Pick<NetplanDevice, "kind" | "id">,
-  keys: YamlPatch,
-): Rewrites {
-  const { files, devices } = opened;
-  const taken = devices.find(({ id }) => id === device.id);
+function* define(now: Now, device: Pick<NetplanDevice, "kind" | "id">, keys: YamlPatch): Rewrites {
+  const opened = now();
+  const taken = opened.devices.find(({ id }) => id === device.id);
   if (taken !== undefined) yield { found: "another definition with that ID", source: taken.source };
-  const wired = devices.filter(({ kind }) => Object.values(SECTIONS).some((section) => section === kind));
+  if (needsProfile(opened, modelOf(opened))) return yield* defineProfile(now, device, keys);
+  const wired = wiredOf(opened);
+  const files = opened.files.filter(({ path }) => !isProfileFile(path));
   const file = files.findLast(({ path }) => wired.some(({ source }) => source.file === path)) ?? files.at(-1);
   yield patchDevice(file, device, { ...rendererLike(opened, wired[0]), ...keys });
 }
 
-/** A bond names its primary port before that joins. */
+function wiredOf({ devices }: NetplanDevices): readonly NetplanDevice[] {
+  return devices.filter(({ kind }) => Object.values(SECTIONS).some((section) => section === kind));
+}
+
+/** The definition whose renderer a new one gets. */
+function modelOf(opened: NetplanDevices): NetplanDevice | undefined {
+  return wiredOf(opened)[0] ?? opened.devices.find(({ renderer }) => renderer === "NetworkManager");
+}
+
+/**
+ * A bond names its primary port before that joins. NetworkManager saves the port's name where netplan needs an ID, and netplan then
+ * refuses all files (parse.c, handle_bond_primary_member).
+ */
 function definePrimary(now: Now, { "bond.primary": id }: LinkEditOf<"options">["to"]): Rewrites {
-  return id && deviceOf(now(), linkName(id)) === undefined
-    ? define(now(), { kind: "ethernets", id }, BARE)
-    : [];
+  if (!id) return [];
+  if (needsProfile(now(), modelOf(now())))
+    return [
+      {
+        found: "profiles of NetworkManager, which cannot save a bond's primary port in netplan's files",
+        source: null,
+      },
+    ];
+  return deviceOf(now(), linkName(id)) === undefined ? define(now, { kind: "ethernets", id }, BARE) : [];
+}
+
+/** A profile's file goes with its profile, unless it holds more. */
+function removeFrom(opened: NetplanDevices, file: YamlFile, device: NetplanDevice): Proposal {
+  const held = opened.devices.filter((each) => partsOfDevice({ ...opened, files: [file] }, each).length > 0);
+  const isOwn = isProfileFile(file.path) && held.length === 1 && held[0]?.id === device.id;
+  return isOwn ? [{ path: file.path, text: null }] : patchDevice(file, device, null);
 }
 
 function rendererLike({ renderer }: NetplanDevices, like: NetplanDevice | undefined): YamlPatch {
@@ -137,6 +174,9 @@ function keptStp({ kind, fields }: NetplanDevice): YamlPatch {
   return isOpen ? { stp: String(fields.has("parameters")) } : {};
 }
 
+/** The keys that make a profile a port. */
+const OF_PORT = /^(?:connection\.(?:master|controller|(?:slave|port)-type)$|(?:bond|bridge)-port\.)/;
+
 function* leave(now: Now, edit: LinkEditOf<"leave">, master: NetplanDevice, port: NetplanDevice): Rewrites {
   yield partsOf(now(), edit.master).flatMap(({ file, map }) => {
     const pair = pairOf(map, "interfaces");
@@ -156,5 +196,13 @@ function* leave(now: Now, edit: LinkEditOf<"leave">, master: NetplanDevice, port
     "port-mac-learning": null,
     "neigh-suppress": null,
   });
+  const ofPort = [...passthroughOf(port).keys()].filter((key) => OF_PORT.test(key));
+  if (ofPort.length > 0)
+    yield dropKeys(
+      now(),
+      edit.link,
+      port,
+      passing(port, Object.fromEntries(ofPort.map((key) => [key, null]))),
+    );
   yield setUnaddressed(now(), edit.link, true);
 }

@@ -1,10 +1,9 @@
-import { isCollection, isMap, isNode, isPair, type Pair } from "yaml";
+import { isCollection, isNode, isPair, type Pair } from "yaml";
 import {
   keyOf,
   type LinkEditOf,
   linesOfPair,
   type Proposal,
-  pairOf,
   type Rewrites,
   stepsOfLink,
   valueOfNode,
@@ -15,8 +14,8 @@ import type { LinkName } from "#model/index.js";
 import { configurationIn } from "#model/index.js";
 import { FAMILIES, type Family } from "#model/ip/index.js";
 import type { NetplanDevice } from "./document.js";
-import { dropKeys, fileFor, patchDevice, setUnaddressed, withDevices } from "./edit-definition.js";
-import { type DevicePart, type NetplanDevices, partsOf } from "./edit-device.js";
+import { dropKeys, fileFor, passing, patchDevice, setUnaddressed, withDevices } from "./edit-definition.js";
+import { type DevicePart, type NetplanDevices, partsOf, passthroughsIn } from "./edit-device.js";
 import { booleanOf } from "./fields.js";
 
 const MOVED =
@@ -41,11 +40,11 @@ export function moveSettings(now: () => NetplanDevices, { link, to }: LinkEditOf
       const { file, map } = part;
       const pairs = map.items.filter((pair) => moved.includes(pair) || COPIED.has(keyOf(pair)));
       const written = pairs.map((pair) => [keyOf(pair), linesOfPair(file, pair)] as const);
-      const patch = patchOf(pairs, passedOn(part), ({ value }) => valueOfNode(file, value));
+      const patch = patchOf(target, pairs, passedOn(part), ({ value }) => valueOfNode(file, value));
       return patchDevice(fileFor(now(), to), target, patch, map.flow === true ? [] : written);
     };
     for (const part of parts.slice(0, -1)) yield copy(part);
-    const dropped = patchOf(moved, parts.flatMap(passedOn), () => null);
+    const dropped = patchOf(from, moved, parts.flatMap(passedOn), () => null);
     yield [...parts.slice(-1).flatMap(copy), ...dropKeys(now(), link, from, dropped)];
     if (from.renderer === "networkd") return;
     yield setUnaddressed(now(), link, true);
@@ -55,8 +54,7 @@ export function moveSettings(now: () => NetplanDevices, { link, to }: LinkEditOf
     const passthrough = Object.fromEntries(
       shifted.map(({ family, metric }) => [`${family.name.toLowerCase()}.route-metric`, `"${metric}"`]),
     );
-    if (shifted.length > 0)
-      yield patchDevice(fileFor(now(), to), target, { networkmanager: { passthrough } });
+    if (shifted.length > 0) yield patchDevice(fileFor(now(), to), target, passing(target, passthrough));
   });
 }
 
@@ -81,17 +79,17 @@ function isMoved({ fields }: NetplanDevice, key: string): boolean {
 }
 
 /** The IP settings that go to NetworkManager as they are. */
-function passedOn({ map }: DevicePart): readonly Pair[] {
-  const passthrough = pairOf(pairOf(map, "networkmanager")?.value, "passthrough")?.value;
-  return isMap(passthrough) ? passthrough.items.filter((pair) => /^ipv[46]\./.test(keyOf(pair))) : [];
+function passedOn(part: DevicePart): readonly Pair[] {
+  return passthroughsIn(part).flatMap(({ items }) => items.filter((pair) => /^ipv[46]\./.test(keyOf(pair))));
 }
 
 function patchOf(
+  device: NetplanDevice,
   own: readonly Pair[],
   passed: readonly Pair[],
   valueFor: (pair: Pair) => YamlPatch[string],
 ): YamlPatch {
   const keysOf = (pairs: readonly Pair[]) =>
     Object.fromEntries(pairs.map((pair) => [keyOf(pair), valueFor(pair)]));
-  return { ...keysOf(own), networkmanager: { passthrough: keysOf(passed) } };
+  return { ...keysOf(own), ...passing(device, keysOf(passed)) };
 }

@@ -1,31 +1,16 @@
-import { isMap, isScalar, isSeq } from "yaml";
 import {
   addPair,
   type ConfigurationEditor,
   formatRoute,
   type MtuEdit,
   networkEditor,
-  type Old,
   type Proposal,
-  type Proposed,
-  pairOf,
   setScalar,
 } from "#formats/editing/index.js";
 import { readOnce } from "#formats/reading/index.js";
-import type { ConfigurationTree, HostConfiguration, LinkName } from "#model/index.js";
-import { type Cidr, canonicalIps, formatPrefix, isIPv6 } from "#model/ip/index.js";
-import { setUnaddressed } from "./edit-definition.js";
-import {
-  addListItem,
-  dropNode,
-  homeOf,
-  type NetplanDevices,
-  nodeAtPlace,
-  openDevices,
-  type PlacedNode,
-  partsOf,
-  setPassed,
-} from "./edit-device.js";
+import type { ConfigurationTree, HostConfiguration } from "#model/index.js";
+import { ADDRESS_WAYS } from "./edit-address.js";
+import { type NetplanDevices, nodeAtPlace, openDevices, partsOf } from "./edit-device.js";
 import { proposeDhcp, writeNetplanDns } from "./edit-dns-dhcp.js";
 import { ROUTE_WAYS } from "./edit-route.js";
 import { readNetplan } from "./read.js";
@@ -38,7 +23,7 @@ export const editNetplan: ConfigurationEditor = networkEditor({
   read: readWritten,
   open: openDevices,
   find: nodeAtPlace,
-  address: { add: addAddress, drop: dropNode, replace: setAddress },
+  address: ADDRESS_WAYS,
   route: ROUTE_WAYS,
   mtu: proposeMtu,
   dhcp: proposeDhcp,
@@ -65,38 +50,6 @@ function readWritten(tree: ConfigurationTree, path: string): HostConfiguration {
       ({ habitOf, operation }) => habitOf === undefined || operation.kind !== "link-mtu",
     ),
   };
-}
-
-function addAddress(devices: NetplanDevices, link: LinkName, address: Cidr): Proposed {
-  const part = homeOf(partsOf(devices, link), "addresses");
-  return part === null
-    ? []
-    : [
-        [
-          ...(isIPv6(address.address) ? [] : setUnaddressed(devices, link, false)),
-          ...addListItem(part, "addresses", formatPrefix(address)),
-        ],
-      ];
-}
-
-/** NetworkManager writes an address with its gateway into `passthrough`, and once more into `addresses`. */
-function setAddress(placed: Old<PlacedNode, Cidr>, to: Cidr): Proposed {
-  if (placed.kind === "passed") {
-    const [before, after] = [formatPrefix(placed.from), formatPrefix(to)];
-    const list = pairOf(placed.part.map, "addresses")?.value;
-    const duplicates = (isSeq(list) ? list.items : [])
-      .filter(isScalar)
-      .filter(({ value }) => canonicalIps(String(value)) === before);
-    return [
-      [
-        ...setPassed(placed, before, after),
-        ...duplicates.flatMap((duplicate) => setScalar(placed.part.file, duplicate, after)),
-      ],
-    ];
-  }
-  if (placed.kind !== "item") return [];
-  const scalar = isMap(placed.item) ? placed.item.items[0]?.key : placed.item;
-  return isScalar(scalar) ? [setScalar(placed.part.file, scalar, formatPrefix(to))] : [];
 }
 
 function proposeMtu(devices: NetplanDevices, { link, to: mtu }: MtuEdit): readonly Proposal[] {

@@ -8,5 +8,6 @@
  */
 
 export { NETPLAN_FORMAT } from "./format.js";
+export { isProfileFile } from "./profile-files.js";
 export { readMatchedMacs, readNetplan } from "./read.js";
 export { parseNetplanStatements } from "./statements.js";

@@ -114,6 +114,10 @@ export const say = {
     message: `The name \`${name}\` is longer than 15 characters, so this interface will not exist after boot.`,
     hint: "Use a shorter name. A VLAN's name does not have to include its parent's name.",
   })),
+  inProfileFile: warning("in-profile-file", (id: string, profile: string) => ({
+    message: `NetworkManager deletes \`${id}\` from this file when it next saves the profile of \`${profile}\`.`,
+    hint: `Move \`${id}\` to a file of its own.`,
+  })),
   unknownLinkName: unmodelled("unknown-link-name", (id: string, match: string, name: string) => ({
     message: `Cannot tell which interface \`${id}\` refers to, because it matches by ${match}. Using the name \`${name}\`.`,
     hint: "Add `macs` or `drivers` for this host in the fleet file, or name the interface with `set-name`.",

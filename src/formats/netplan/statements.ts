@@ -5,6 +5,9 @@ import { entriesOf } from "./fields.js";
 
 const DEVICE = String.raw`network\.[\w-]+\.\S+`;
 
+/** The name of an access point may have spaces. */
+const PASSED = String.raw`network\..+\.networkmanager\.passthrough`;
+
 /** `optional` only tells systemd-networkd-wait-online not to wait; netplan(5). */
 const effectOf = effectTable({
   none: [
@@ -13,13 +16,21 @@ const effectOf = effectTable({
     String.raw`${DEVICE}\.(?:optional|optional-addresses|networkmanager\.name)`,
     String.raw`${DEVICE}\.(?:dhcp4|dhcp6)=${OFF}`,
     String.raw`${DEVICE}\.(?:addresses|routes|routing-policy|interfaces)=\[\]`,
+    // The addresses say the same, and so does the profile of the controller.
+    String.raw`${PASSED}\.ipv4\.method=manual`,
+    String.raw`${PASSED}\.connection\.(?:slave|port)-type=(?:bond|bridge)`,
+    // NetworkManager writes these whenever it saves a profile.
+    String.raw`${PASSED}\.(?:connection\.timestamp|(?:proxy|ethernet)\._)`,
   ],
   dns: [
     String.raw`${DEVICE}\.(?:nameservers\.(?:addresses|search)|dhcp[46]-overrides\.use-(?:dns|domains))`,
-    String.raw`${DEVICE}\.passthrough\.ipv[46]\.(?:dns|ignore-auto-dns)`,
+    String.raw`${PASSED}\.ipv[46]\.(?:dns|dns-search|ignore-auto-dns)`,
   ],
-  // No plan hands an interface to another daemon, or joins a wireless network.
-  stops: [String.raw`network\.(?:\S+\.)?renderer`, String.raw`${DEVICE}\.access-points\..+`],
+  // No plan hands an interface to another daemon, or joins a wireless network. An access point also holds its profile's IP settings.
+  stops: [
+    String.raw`network\.(?:\S+\.)?renderer`,
+    String.raw`${DEVICE}\.access-points\.(?!.*\.passthrough\.ipv[46]\.).+`,
+  ],
 });
 
 /** A node with its path. */

@@ -29,6 +29,7 @@ import { type ChangedStatement, compareStatements } from "./compare-statements.j
 import { findFlippedSwitches } from "./flipped-switches.js";
 import { findMovedLines, followsAddresses } from "./follows-addresses.js";
 import { isModelled } from "./is-modelled.js";
+import { findProfileLines } from "./profile-lines.js";
 import { findInstalledRoutes, findRouteMetrics, findStartedStanzas, mayHaveMetrics } from "./redone-lines.js";
 import { findOwnReports, type ReportedSide, statementAt } from "./reported-lines.js";
 import { buildOverrideTest } from "./stated-sysctls.js";
@@ -91,8 +92,11 @@ function accountForFiles(
   const isUnwritten = first.dialect === "sysctl" && outcome?.kind === "nothing-to-do";
   const isOverridden = buildOverrideTest(readers, accounting.after);
   const moved = first.dialect === "dnsmasq" ? findMovedLines(changed, first.host.id, accounting) : [];
+  const ofProfiles = new Set(
+    first.dialect === "netplan" ? findProfileLines(changed, statements, readers, accounting) : [],
+  );
   const open = changed
-    .filter((each) => !moved.includes(each))
+    .filter((each) => !moved.includes(each) && !ofProfiles.has(each))
     .filter(
       (each) =>
         isUnwritten ||
