@@ -80,9 +80,10 @@ export const say = {
     message: `The profile \`${profile}\` is not activated at boot, because ${why}.`,
     hint: "No action is needed unless the host relies on this profile.",
   })),
-  noDevice: warning("no-device", (profile: string) => ({
+  noDevice: warning("no-device", (profile: string, radio: readonly string[]) => ({
     message: `The profile \`${profile}\` matches no interface in the fleet file, so it is ignored.`,
     hint: "If the host uses it, add its interface to a segment in the fleet file.",
+    about: radio,
   })),
   unknownController: error("unknown-controller", (controller: string, port: string) => ({
     message: `NetworkManager does not activate \`${port}\`, because its controller \`${controller}\` has no profile.`,
@@ -90,7 +91,7 @@ export const say = {
   })),
   unknownLinkName: unmodelled("unknown-link-name", (profile: string, found: string, nic: string | null) => ({
     message: `Cannot tell which interface the profile \`${profile}\` applies to: ${found}.`,
-    hint: "Set `interface-name`, or list the host's interfaces with `macs` and `drivers` in the fleet file.",
+    hint: "Set `interface-name` (in netplan, `match.name`), or list the host's interfaces with `macs` and `drivers` in the fleet file.",
     ...(nic !== null && { about: [nic] }),
   })),
   samePriority: unmodelled("same-priority", (link: string, first: string, second: string) => ({

@@ -141,7 +141,12 @@ function takeNic(profile: Profile, nics: readonly KnownPort[], chosen: Chosen, c
   else if (fitting(true).length + fitting(null).length > 0)
     issues.push(say.notAtBoot(profile.source, profile.id, "another profile has a higher priority"));
   else if (ofKind.length === 0 && !isRadio) unknown("no interface of this type is known");
-  else issues.push(say.noDevice(profile.source, profile.id));
+  else issues.push(say.noDevice(profile.source, profile.id, isRadio ? radioOf(profile) : []));
+}
+
+/** The likeliest name of a Wi-Fi profile's NIC, and the profile's IPv4 method. `init` decides by these whether to add the NIC. */
+function radioOf({ name, id, ipv4 }: Profile): readonly string[] {
+  return [name ?? (/^wl\w{1,13}$/.test(id) ? id : "wlan0"), ipv4.method.value];
 }
 
 /** Which of two profiles was used last is recorded in /var/lib/NetworkManager/timestamps, not in a keyfile. */

@@ -36,7 +36,9 @@ export function readCandidate(tree: ConfigurationTree, candidate: HostCandidate)
       { ...emptyConfiguration(), issues: unsupported },
     ]);
   };
-  const first = read([]);
+  const bare = read([]);
+  const radios = findRadios(bare);
+  const first = radios.length === 0 ? bare : read(radios);
   const legs = findLegs(first, os === "openwrt");
   const labels = new Map(
     first.issues.flatMap(({ code, about: [label, id] = [] }) =>
@@ -53,7 +55,7 @@ export function readCandidate(tree: ConfigurationTree, candidate: HostCandidate)
   const used = new Set<string>((needed.length > 0 ? needed : legs.slice(0, 1)).flatMap(({ nics }) => nics));
   const unnamed: KnownPort[] = [];
   for (const [label, id] of labels)
-    if (used.has(label) || parseMac(label) !== null || (label === "*" && legs.length === 0))
+    if (used.has(label) || parseMac(label) !== null || (label === "*" && legs.length <= radios.length))
       unnamed.push(portFor(label, id, [...named, ...unnamed.map((port) => port.name)]));
   const unread = unsupported.flatMap(({ about = [] }) => about.filter(isLinkName).map(linkName));
   // NixOS runs DHCP on whatever NIC it has, and so does dhcpcd.
@@ -71,6 +73,21 @@ export function readCandidate(tree: ConfigurationTree, candidate: HostCandidate)
     .map((link) => ({ link, tag: null, ports: [link], nics: [link], addresses: [], routes: [] }));
   const isWired = found.some(({ nics }) => nics.length > 0);
   return { ...candidate, configuration, legs: isWired ? found : [...found, ...idle], unnamed };
+}
+
+/**
+ * The Wi-Fi NICs that NetworkManager's profiles need. Such a profile is ignored without its NIC, and often is left over from the
+ * installation. So it counts if it has a static address, or if the host has nothing else.
+ */
+function findRadios({ issues, steps, dynamicLinks }: HostConfiguration): readonly KnownPort[] {
+  const hasOthers =
+    steps.length + dynamicLinks.length > 0 || issues.some(({ code }) => code.endsWith("/unknown-link-name"));
+  const names = issues.flatMap(({ code, about: [name = "", method] = [] }) =>
+    code === "networkmanager/no-device" && isLinkName(name) && (method === "manual" || !hasOthers)
+      ? name
+      : [],
+  );
+  return [...new Set(names)].map((name) => ({ name: linkName(name), mac: null, driver: null }));
 }
 
 /** `label` is how the reader describes the match, and `id` what the file calls the definition. */
