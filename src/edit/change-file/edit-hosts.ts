@@ -43,7 +43,7 @@ import {
   type Result,
 } from "#model/index.js";
 import { type FileReader, joinK3sEntries, recordingTree } from "#simulate/boot/index.js";
-import { refusal } from "./messages.js";
+import { refusal } from "./refusal-messages.js";
 
 /** The edits that one host's files need. */
 export interface HostEdits {

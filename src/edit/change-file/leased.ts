@@ -14,7 +14,7 @@ import {
   mainFamily,
   ofFamily,
 } from "./host-aim.js";
-import { refusal } from "./messages.js";
+import { refusal } from "./refusal-messages.js";
 import { addressesInScope, blameUnread, linksInScope, passesOver } from "./scope.js";
 import { say } from "./setting-messages.js";
 

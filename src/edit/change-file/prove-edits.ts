@@ -5,7 +5,7 @@ import { formatIp, type Ip } from "#model/ip/index.js";
 import { type FileReader, readHost, recordingTree } from "#simulate/boot/index.js";
 import type { EditedTexts, HostEdits } from "./edit-hosts.js";
 import type { HostAim } from "./host-aim.js";
-import { refusal } from "./messages.js";
+import { refusal } from "./refusal-messages.js";
 
 /** The maximum number of differences reported per host. */
 const MOST_TOLD = 4;

@@ -31,8 +31,8 @@ import type { HostAim } from "./host-aim.js";
 import type { LinkDraft } from "./link-draft.js";
 import { linkMistake, linkRefusal } from "./link-messages.js";
 import { moveUsers } from "./link-users.js";
-import { refusal } from "./messages.js";
 import { describeDifferences } from "./prove-edits.js";
+import { refusal } from "./refusal-messages.js";
 
 /**
  * Writes a draft into the host's own copy of the files, and lets its aim go on from there. So later requests see the new interfaces as if

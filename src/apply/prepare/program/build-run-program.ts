@@ -1,5 +1,4 @@
 import {
-  type HostServices,
   type HostStep,
   NEW_SYSTEM,
   type RunPhase,
@@ -7,17 +6,14 @@ import {
   type RunProgram,
 } from "#apply/engine/index.js";
 import {
-  DISTRIBUTIONS,
   err,
   type Failure,
   type Fleet,
   grouped,
   type HostId,
   hostId,
-  k3sUnitOf,
   ok,
   type Result,
-  type Snapshot,
 } from "#model/index.js";
 import { formatIp, formatPrefix } from "#model/ip/index.js";
 import {
@@ -28,7 +24,7 @@ import {
   stopsFor,
   type Ways,
 } from "#plan/file/index.js";
-import { findTightClusters, type Strategy, statesOf } from "#plan/search/index.js";
+import { findTightClusters, statesOf } from "#plan/search/index.js";
 import { findBatches, findStarts, touchesNodes } from "./cluster-batches.js";
 import { deadlineBudget } from "./deadline.js";
 import { choosePairs, expectCells, type GatePair } from "./expected-cells.js";
@@ -43,6 +39,7 @@ import { findNewVips } from "./new-vip.js";
 import { choosePeers, type GatePeers } from "./peers.js";
 import { DEFAULT_POLICY, FIX_POLICY } from "./policy.js";
 import type { ReadyPlan } from "./ready-plan.js";
+import { servicesToStop } from "./services-to-stop.js";
 import { withTimeLimits } from "./time-limits.js";
 import { chooseBoots } from "./trial-boots.js";
 
@@ -282,34 +279,4 @@ function tighten(gate: RunPhase["gate"]): RunPhase["gate"] {
     settleSeconds: Math.min(gate.settleSeconds, TIGHT.settleSeconds),
     timeoutSeconds: Math.min(gate.timeoutSeconds, TIGHT.timeoutSeconds),
   };
-}
-
-/**
- * The k3s units of the members that a run stops, by host.
- * There is no such run for other distributions: the control plane of RKE2 and kubeadm outlives their units.
- */
-function servicesToStop(
-  strategy: Strategy,
-  fleet: Fleet | null,
-  start: Snapshot,
-  isStopped: (member: HostId) => boolean,
-): Result<readonly HostServices[], Failure> {
-  if (strategy === "live") return ok([]);
-  if (fleet === null) return err(say.servicesUnknown(strategy));
-  const other = fleet.clusters.find(({ distribution }) => !DISTRIBUTIONS[distribution].embedsControlPlane);
-  if (other?.distribution === "other") return err(say.distributionUnknown(strategy, other.name));
-  if (other !== undefined) return err(say.staticPods(strategy, other.name));
-  const systems = new Map(fleet.hosts.map(({ id, os }) => [id, os]));
-  const members = fleet.clusters.flatMap(({ servers, agents }) => [
-    ...servers.map(({ host }) => ({ host, role: "server" as const })),
-    ...agents.map(({ host }) => ({ host, role: "agent" as const })),
-  ]);
-  return ok(
-    members
-      .filter(({ host }) => isStopped(host))
-      .map(({ host, role }) => ({
-        host,
-        units: [`${k3sUnitOf(role, systems.get(host), start.hosts.get(host)?.owners?.service)}.service`],
-      })),
-  );
 }
