@@ -40,7 +40,8 @@ function cleanRows(rows: readonly PastedRow[]): readonly PastedRow[] {
 /** The sides of a table in ASCII, which may be inside a frame or a log. */
 function withoutEdges(text: string): string {
   const inner = text.replace(/^\s*\| ?/, "").trimEnd();
-  return inner.replace(/(?:\| {0,400})?\|$/, "");
+  // The bar of `token: |` is YAML's, and shows that the next lines are a secret.
+  return /: \|$/.test(inner) ? inner : inner.replace(/(?:\| {0,400})?\|$/, "");
 }
 
 function splitAtPrompts(rows: readonly PastedRow[], host: string | undefined): readonly PastedBlock[] {

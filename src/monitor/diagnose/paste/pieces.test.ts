@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { splitBlocks } from "./blocks.js";
 import { parsePieces } from "./pieces.js";
 
 function outline(text: string, host: string | null = null): readonly string[] {
@@ -182,4 +183,10 @@ describe("A paste", () => {
     expect(outline(text).map((piece) => piece.split("|")[0])).toEqual(["n1", "n2"]);
     expect(outline(text, "s1")).toHaveLength(1);
   });
+});
+
+it("A secret in a YAML block reaches no rule", () => {
+  const rows = splitBlocks("$ cat config.yaml\ntoken: |\n  Blue7Walrus42x\nnode-ip: 10.0.0.1\n", undefined);
+  expect(JSON.stringify(rows)).not.toContain("Blue7Walrus42x");
+  expect(JSON.stringify(rows)).toContain("node-ip: 10.0.0.1");
 });
