@@ -28,9 +28,8 @@ export function findPodMtu(node: Host): number | null {
 /** Whether the node's pod network gives running pods a new MTU of the node by itself. Settings that were not read may prevent that. */
 function podsFollowMtu({ podNetwork: setup }: Host): boolean {
   if (setup === undefined || setup.mtu !== undefined || setup.isPartlyRead) return false;
-  const { resizesPods = false, modes = [] } =
-    POD_NETWORKS.find(({ name }) => name === setup.name)?.podNetwork ?? {};
-  return resizesPods && !modes.some(({ name, keepsPodMtus }) => keepsPodMtus && setup.modes.includes(name));
+  const { modes = [] } = POD_NETWORKS.find(({ name }) => name === setup.name)?.podNetwork ?? {};
+  return modes.some(({ name, followsMtu }) => followsMtu && setup.modes.includes(name));
 }
 
 /** The MTU of a node's pods in one stage of a plan that changes it; otherwise undefined. */

@@ -97,7 +97,8 @@ function findSetups(
   for (const own of grouped([...nodes.values()], ({ cluster }) => cluster)) {
     const hosts = own.map(({ host }) => host);
     const ids = hosts.map(({ id }) => id);
-    const ofCluster = usesCluster ? readCollected(network, hosts, issues) : [];
+    const read = usesCluster ? readCollected(network, hosts, issues) : [];
+    const ofCluster = withHostFirewall(read, () => readStated(files, own[0]));
     const collected = findPodNetworkSetups(ofCluster, "the cluster's objects");
     const stated = collected.length > 0 ? [] : readStated(files, own[0]);
     const setup = chooseSetup([...collected, ...findPodNetworkSetups(stated)], hosts, collected.length > 0);
@@ -106,6 +107,19 @@ function findSetups(
     if (setup !== null) for (const id of ids) setups.set(id, setup);
   }
   return { setups, issues };
+}
+
+const HOST_FIREWALL = "enable-host-firewall";
+
+/** Release 0.4.0 did not collect that key, so its absence does not outrank a manifest that turns Cilium's host firewall on. */
+function withHostFirewall(
+  collected: readonly PodNetworkSettings[],
+  readManifests: () => readonly PodNetworkSettings[],
+): readonly PodNetworkSettings[] {
+  const own = collected.filter(({ program }) => program === "Cilium");
+  if (own.length === 0 || own.some(({ values }) => values[HOST_FIREWALL])) return collected;
+  const stating = readManifests().find(({ values }) => values[HOST_FIREWALL] === "true");
+  return stating ? [...collected, { ...stating, values: { [HOST_FIREWALL]: "true" } }] : collected;
 }
 
 function readCollected(

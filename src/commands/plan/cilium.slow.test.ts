@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { renderSnapshot } from "#formats/iproute2/index.js";
+import { mapHosts } from "#model/index.js";
 import { saved, withRules } from "../../../test/builders/firewall-builder.js";
 import type { HostSketch } from "../../../test/builders/fleet-builder.js";
 import { settings } from "../../../test/builders/pod-network-manifests.js";
@@ -8,6 +9,10 @@ import { folderOf } from "../../../test/rule-files/fleets.js";
 
 interface Site {
   readonly isDirect?: boolean;
+  /** Each node has a route to its own pods only. */
+  readonly isNative?: boolean;
+  /** The values of a chart in the checkout. */
+  readonly chart?: string;
   readonly cluster?: string;
   /** Keys of `cilium-config`; null if it was not collected. */
   readonly config?: Readonly<Record<string, string>> | null;
@@ -34,7 +39,7 @@ const ON_NIC = "eth0 tcx cil_from_netdev\neth0 tc cil_to_netdev-eth0\n";
 /** Cilium's own pool, which is not the fleet file's `podCidr`. */
 const podsOf = (n: number): string => `10.0.${n}.0/24`;
 
-function sketchNode(n: number, isDirect: boolean): HostSketch {
+function sketchNode(n: number, { isDirect = false, isNative = false }: Site): HostSketch {
   const own = `10.0.${n}.77`;
   const toPods = (other: number): string =>
     isDirect && other !== n
@@ -49,7 +54,7 @@ function sketchNode(n: number, isDirect: boolean): HostSketch {
     routes: [
       "default via 10.7.0.254 proto static",
       `${own}/32 dev cilium_host proto kernel scope link`,
-      ...NODES.map(toPods),
+      ...(isNative ? [n] : NODES).map(toPods),
     ],
     sysctls: { ip_forward: 1 },
   };
@@ -59,10 +64,14 @@ function writeSite(change: string, site: Site): string {
   const { isDirect = false, cluster = "backend: none", config = {}, release = "v1.18.2" } = site;
   const { network = "10.8.0" } = site;
   const rules = { "iptables-nft.txt": saved([...CILIUM_RULES, ...(site.rules ?? [])]) };
-  const state = withRules(
-    Object.fromEntries(NODES.map((n) => [`n${n}`, sketchNode(n, isDirect)])),
+  const sketched = withRules(
+    Object.fromEntries(NODES.map((n) => [`n${n}`, sketchNode(n, site)])),
     Object.fromEntries(NODES.map((n) => [`n${n}`, { ...rules, "bpf.txt": site.programs ?? null }])),
   );
+  const state = mapHosts(sketched, (host) => ({
+    ...host,
+    links: host.links.map((link) => ({ ...link, isNoArp: link.name === "cilium_host" })),
+  }));
   const routing = {
     "routing-mode": isDirect ? "native" : "tunnel",
     "auto-direct-node-routes": `${isDirect}`,
@@ -79,6 +88,7 @@ ${NODES.map((n) => `  n${n}: { role: node, os: ubuntu, configuration: [{ netplan
 segments: { lan: { ports: [{ host: n1, link: eth0 }, { host: n2, link: eth0 }, { host: gw, link: lan }] } }
 clusters: { c: { servers: [n1], agents: [n2], ${cluster} } }
 `,
+    ...(site.chart && { "cilium-values.yaml": `ipam: {}\n${site.chart}\n` }),
     "change.yaml": `version: 1\nchanges: [${change}]\n`,
     ...Object.fromEntries(NODES.map((n) => [`n${n}/lan.yaml`, netplan(n)])),
     ...Object.fromEntries([...renderSnapshot(state)].map(([path, text]) => [`state/${path}`, text])),
@@ -97,6 +107,8 @@ const moveTo = (network: string): string =>
   `{ hosts: role=node, renumber: { from: 10.7.0.0/24, to: ${network}.0/24 } }, { hosts: role=node, gateway: ${network}.254 }`;
 const ROUTE = "{ hosts: role=node, routes: { add: [172.20.0.0/16 via 10.7.0.254] } }";
 const ADDRESS = "{ renumber: { n2: 10.7.0.22 } }";
+const INTO_PODS = "{ hosts: n2, routes: { add: [10.0.1.0/25 via 10.7.0.254] } }";
+const WITH_POOL = { cluster: "backend: none, podCidr: 10.0.0.0/16" };
 const SMALLER = "{ hosts: role=node, mtu: 1400 }";
 
 describe.each<[string, Site]>([
@@ -134,6 +146,22 @@ it.each<[string, string, Site, string]>([
   ["a new subnet that pods have", moveTo("10.0.2"), { network: "10.0.2" }, "cilium_host"],
   ["a stated MTU", SMALLER, { config: { mtu: "1500" } }, "Cilium is set to MTU 1500"],
   ["an old release", SMALLER, { release: "v1.16.5" }, "keep their MTU of 1500"],
+  ["an image that names no release", SMALLER, { release: "latest" }, "keep their MTU of 1500"],
+  ["a route into pods", INTO_PODS, WITH_POOL, "cilium_host"],
+  ["a route into pods beside a move", `${INTO_PODS}, ${ADDRESS}`, WITH_POOL, "cilium_host"],
+  ["a route into pods beside an MTU", `${INTO_PODS}, ${SMALLER}`, WITH_POOL, "cilium_host"],
+  [
+    "a new subnet that the pods of a later node have",
+    moveTo("10.0.2"),
+    { network: "10.0.2", isNative: true },
+    "cilium_host",
+  ],
+  [
+    "a host firewall that only the chart shows",
+    ADDRESS,
+    { chart: "hostFirewall: { enabled: true }", programs: ON_NIC },
+    "host firewall",
+  ],
   ["no settings", SMALLER, { config: null }, "keep their MTU of 1500"],
 ])("There is no plan under Cilium with %s", async (_, change, site, words) => {
   expect(await run(writeSite(change, site), PLAN)).toEqual({ code: 3, text: expect.stringContaining(words) });

@@ -118,7 +118,7 @@ function readObject(object: unknown, file: string): Found {
   const [kind, name] = [textAt(object, "kind"), textAt(object, "metadata", "name")];
   if (kind === "ConfigMap") return readConfigMap(name, fieldsAt(object, "data"));
   if (kind === "DaemonSet" && name === "cilium")
-    return isOldCilium(object) ? [["Cilium", { "is-old": "true" }]] : [];
+    return resizesPods(object) ? [["Cilium", { "resizes-pods": "true" }]] : [];
   if (kind === "DaemonSet")
     return name === POD_NETWORK_OBJECTS.daemonSet ? [["Calico", readVariables(object)]] : [];
   if (/projectcalico\.org|tigera\.io/.test(textAt(object, "apiVersion")))
@@ -148,10 +148,10 @@ function readConfigMap(name: string, content: unknown): Found {
   return [["Canal", { ...values, backend: settingAt(backend, "Type"), port }]];
 }
 
-/** Whether the tag of the agent's image is that of a release before 1.17. */
-function isOldCilium(daemonSet: unknown): boolean {
+/** Whether the tag of the agent's image is that of release 1.17 or later. */
+function resizesPods(daemonSet: unknown): boolean {
   return listAt(daemonSet, "spec", "template", "spec", "containers").some((container) =>
-    /cilium[\w-]*:v?1\.(?:\d|1[0-6])\./.test(textAt(container, "image")),
+    /cilium[\w-]*:v?1\.(?:1[7-9]|[2-9]\d)\./.test(textAt(container, "image")),
   );
 }
 

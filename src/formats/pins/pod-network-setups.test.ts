@@ -30,8 +30,8 @@ describe("The modes of a pod network", () => {
     ],
     ["Cilium: VXLAN, health checks", flux("cilium", "ipam: { mode: kubernetes }")],
     ["Cilium: VXLAN, health checks, host firewall", flux("cilium", "hostFirewall: { enabled: true }")],
-    ["Cilium: VXLAN, health checks, older than 1.17", flux("cilium", "MTU: 0") + settings.agent("v1.16.5")],
-    ["Cilium: VXLAN, health checks", flux("cilium", "MTU: 0") + settings.agent("v1.17.0")],
+    ["Cilium: VXLAN, health checks", flux("cilium", "MTU: 0") + settings.agent("v1.16.5")],
+    ["Cilium: VXLAN, health checks, 1.17 or later", flux("cilium", "MTU: 0") + settings.agent("v1.17.0")],
     ["Cilium: Geneve", argo("cilium", "tunnelProtocol: geneve, healthChecking: false")],
     [
       "Cilium: direct routes, health checks",

@@ -77,7 +77,7 @@ function describeCilium(settings: Settings): Facts | null {
   // In a chain, the other plugin carries the packets.
   if (!["none", "portmap"].includes(settings.get("cni-chaining-mode") ?? "none")) return null;
   // The agent's image alone tells nothing of its settings.
-  if ([...settings.keys()].join() === "is-old") return null;
+  if ([...settings.keys()].join() === "resizes-pods") return null;
   const old = settings.get("tunnel");
   const routing = settings.get("routing-mode") ?? (old === "disabled" ? "native" : "tunnel");
   const tunnel = routing === "tunnel" ? (settings.get("tunnel-protocol") ?? old ?? "vxlan") : routing;
@@ -95,7 +95,7 @@ function describeCilium(settings: Settings): Facts | null {
       "native routing": tunnel === "native" && !isDirect,
       "health checks": settings.get("enable-health-checking") !== "false",
       "host firewall": isOn("enable-host-firewall"),
-      "older than 1.17": isOn("is-old"),
+      "1.17 or later": isOn("resizes-pods"),
     }),
     ...([tunnel, settings.get("mtu"), settings.get("enable-host-firewall")].includes(UNREAD) && {
       isPartlyRead: true,

@@ -73,7 +73,7 @@ export const CILIUM = {
       // bpf/bpf_host.c, handle_ipv4, under ENABLE_HOST_FIREWALL
       { name: "host firewall", filtersNodes: true },
       // That release added pkg/mtu/endpoint_updater.go; cilium/cilium#34314.
-      { name: "older than 1.17", keepsPodMtus: true },
+      { name: "1.17 or later", followsMtu: true },
     ],
     // pkg/mtu/mtu.go, getRouteMTU
     statesOuterMtu: true,

@@ -171,8 +171,8 @@ export interface PodNetworkMode {
   readonly sessionSeconds?: number;
   /** Its eBPF programs decide on the traffic of the nodes themselves. */
   readonly filtersNodes?: true;
-  /** An exception to `resizesPods`. */
-  readonly keepsPodMtus?: true;
+  /** It stands for the releases that give running pods a new MTU of their node. */
+  readonly followsMtu?: true;
 }
 
 /** A port that checks and proofs protect between nodes. Gates also connect to it, if it is TCP. */

@@ -1,5 +1,6 @@
 import {
   configuredAddresses,
+  distinctBy,
   findPodMtu,
   type Host,
   linkOf,
@@ -7,7 +8,7 @@ import {
   type Route,
   withoutPodNetwork,
 } from "#model/index.js";
-import { contains } from "#model/ip/index.js";
+import { contains, covers } from "#model/ip/index.js";
 import { factsOfSetup, nodeViewsOf, setupOf } from "#model/nodes/index.js";
 
 /** A node at both ends of a change. */
@@ -29,16 +30,10 @@ function changesPodMtu({ before, after }: NodeEnds): boolean {
 
 /**
  * A cluster's nodes without what their pod network has set up, for a change that this program follows in ways that are not modelled. It
- * stays if one of its routes would capture a new address: that harm does not depend on how it follows.
+ * stays if one of its routes would capture a new address, or lose to a new route: that harm does not depend on how it follows.
  */
 export function omitPodNetwork<Node extends NodeEnds>(nodes: readonly Node[]): readonly Node[] {
-  const held = new Set(nodes.flatMap(({ before }) => configuredAddresses(before)).map(({ ip }) => ip));
-  const added = nodes.flatMap(({ after }) => configuredAddresses(after)).filter(({ ip }) => !held.has(ip));
-  const isCapturing = ({ table, destination }: Route): boolean =>
-    table === MAIN_TABLE && added.some(({ ip }) => contains(destination, ip));
-  // Each node has routes to the pods of all nodes, so one shows them.
-  const [first] = nodes;
-  if (first !== undefined && findOmittedRoutes(first.before).some(isCapturing)) return nodes;
+  if (collides(nodes)) return nodes;
   return nodes.map((node) => ({
     ...node,
     before: withoutPodNetwork(changesPodMtu(node) ? withPodMtu(node.before) : node.before),
@@ -46,8 +41,32 @@ export function omitPodNetwork<Node extends NodeEnds>(nodes: readonly Node[]): r
   }));
 }
 
+function collides(nodes: readonly NodeEnds[]): boolean {
+  const held = new Set(nodes.flatMap(({ before }) => configuredAddresses(before)).map(({ ip }) => ip));
+  const added = nodes.flatMap(({ after }) => configuredAddresses(after)).filter(({ ip }) => !held.has(ip));
+  const routed = nodes.flatMap(({ before, after }) => {
+    const old = new Set(routesOf(before).map(keyOf));
+    return routesOf(after).filter((route) => !old.has(keyOf(route)));
+  });
+  const omitted = nodes
+    .flatMap(({ before }) => findOmittedRoutes(before))
+    .filter(({ table }) => table === MAIN_TABLE);
+  return distinctBy(omitted, keyOf).some(
+    ({ destination }) =>
+      added.some(({ ip }) => contains(destination, ip)) ||
+      routed.some((route) => covers(destination, route.destination)),
+  );
+}
+
+function keyOf({ table, destination, metric }: Route): string {
+  return `${table} ${destination.address}/${destination.length} ${metric}`;
+}
+
+function routesOf(host: Host): readonly Route[] {
+  return nodeViewsOf(host).flatMap(({ routes }) => routes);
+}
+
 function findOmittedRoutes(host: Host): readonly Route[] {
-  const routesOf = (whole: Host): readonly Route[] => nodeViewsOf(whole).flatMap(({ routes }) => routes);
   const kept = new Set(routesOf(withoutPodNetwork(host)));
   return routesOf(host).filter((route) => !kept.has(route));
 }
