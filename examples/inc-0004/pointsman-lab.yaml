@@ -60,6 +60,7 @@ hosts:
     os: debian
     configuration:
       - ifupdown: machines/operator/interfaces
+    macs: { eth0: "02:00:00:00:00:50" }
 segments:
   main:
     ports:

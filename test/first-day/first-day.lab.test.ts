@@ -77,7 +77,7 @@ describe("the first day with a network that was not built for Pointsman", () => 
   it("finds one server that all others join by: `check`, and all as expected: `verify`", async () => {
     const checked = printed(await lab.run("check"));
     expect(checked).toContain("WARNING single-control-plane-endpoint (node-1)");
-    expect(checked).toMatch(/^10 hosts: 0 errors, 1 warning\b/m);
+    expect(checked).toMatch(/^9 hosts: 0 errors, 1 warning\b/m);
     expect(printed(await lab.run("verify"))).toMatch(/^As expected: /);
   });
 
