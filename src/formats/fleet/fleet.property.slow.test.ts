@@ -226,7 +226,7 @@ const fleets: fc.Arbitrary<Fleet> = fc.uniqueArray(name, { minLength: 1, maxLeng
     .map(withPluggedDevices),
 );
 
-/** The fleet with all source locations made equal, so that two parses can be compared. */
+/** The fleet without source locations and what follows from other keys, so that two parses can be compared. */
 function withoutPlaces(fleet: Fleet): unknown {
   const strip = (value: unknown): unknown => {
     if (value instanceof Map) return new Map([...value].sort(([a], [b]) => (a < b ? -1 : 1)));
@@ -234,7 +234,9 @@ function withoutPlaces(fleet: Fleet): unknown {
     if (typeof value !== "object" || value === null) return value;
     return Object.fromEntries(
       Object.entries(value).flatMap(([key, inner]) =>
-        key === "source" || (key === "host" && "dialect" in value) ? [] : [[key, strip(inner)]],
+        key === "source" || key === "isWorkstation" || (key === "host" && "dialect" in value)
+          ? []
+          : [[key, strip(inner)]],
       ),
     );
   };
