@@ -10,8 +10,8 @@ export const say = {
     hint: "Fix the path in the fleet file.",
   })),
   ignoredFile: warning("ignored-file", (file: string) => ({
-    message: `k3s skips \`${file}\`: without \`--config\`, it reads only \`config.yaml\` and the files in \`config.yaml.d\`.`,
-    hint: "Rename it. If k3s is started with `--config`, list the file itself in the fleet file.",
+    message: `k3s skips \`${file}\`: by default, it reads only \`config.yaml\` and the files in \`config.yaml.d\`.`,
+    hint: "Rename it. If k3s is started as `k3s server --config FILE`, list the file itself in the fleet file.",
   })),
   yamlSyntax: error("yaml-syntax", (message: string) => ({
     message,
