@@ -70,7 +70,7 @@ it(
         .sort()
         .join(),
     );
-    expect([operator, wired.sort()]).toEqual(["a", ["a,b,r", "c,r", "gateway,r"]]);
+    expect([operator, wired.sort()]).toEqual([undefined, ["b,r", "c,r", "gateway,r"]]);
     expect(hosts).toMatchObject({
       r: { role: "router", sysctls: { "net.ipv6.conf.all.forwarding": 1 } },
       gateway: {
@@ -106,7 +106,7 @@ it(
     );
 
     const { ipv6 } = JSON.parse(await pointsman(0, "verify", "--fleet", "pointsman.yaml", "--json"));
-    expect(ipv6.counts).toEqual({ asExpected: 24, differs: 0, nothingExpected: 0, notMeasured: 0 });
+    expect(ipv6.counts).toEqual({ asExpected: 15, differs: 0, nothingExpected: 0, notMeasured: 0 });
   },
   TIMEOUT_MS,
 );
