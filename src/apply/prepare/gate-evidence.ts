@@ -5,6 +5,7 @@ import { isIPv6, parseIp } from "#model/ip/index.js";
 import { type CellReading, type Measurement, readCellTarget } from "#model/probes/index.js";
 import { findNewCause } from "#monitor/diagnose/index.js";
 import type { Network } from "#simulate/boot/index.js";
+import { findNewSource } from "./find-new-source.js";
 import { readOver } from "./guarded/real-state.js";
 import type { OpenedHosts } from "./ports/opened-hosts.js";
 import { replayWhole } from "./program/ready-plan.js";
@@ -92,6 +93,9 @@ function diagnose(run: ObservedRun, { phase, readings, collected }: Evidence): L
   if (read === null) return null;
   const { states } = replayWhole(read, "");
   const planned = states[phase];
+  const lost = readings.filter(isLoss).map(({ cell }) => cell);
+  const moved = planned && findNewSource(lost, states[0], planned);
+  if (moved) return moved;
   const snapshot = planned && readOver(planned, [...collected.files], planned.segments);
   if (!snapshot) return null;
   const whole = new Set(collected.hosts.flatMap(({ host, outcome }) => (outcome === "whole" ? host : [])));

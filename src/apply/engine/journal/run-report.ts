@@ -30,7 +30,7 @@ export interface RollbackFindings {
 /** Work that a plan names and no run does, by the kind of its caveat. */
 export type WorkLeft = "mtu" | "backend" | "pins" | "rules";
 
-/** The fault that explains a failed gate, as `diagnose` names it. */
+/** The fault that explains a failed gate, as `diagnose` names it, or `new-source-address`. */
 export interface LikelyCause {
   readonly class: string;
   readonly hosts: readonly string[];
