@@ -69,8 +69,8 @@ const FORMATS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   },
   "0.5.0": {
     plan: "ab4d33763ab6",
-    run: "557388b32e66",
-    copy: "94da2f38e886",
+    run: "d8454b1b40fa",
+    copy: "25ec1604b919",
     rollback: "9c00b19f3286",
     watch: "dd6a358e8570",
     snapshot: "531fa2e47e63",

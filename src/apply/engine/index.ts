@@ -86,6 +86,7 @@ export { rollbackRun } from "./rollback.js";
 export { servicesSeconds } from "./rounds/services.js";
 export { runProgram } from "./run.js";
 export { isFinished, type RunSummary, statusOf } from "./status-of.js";
+export { AWAITED_KINDS, type Awaited } from "./terms/awaited.js";
 export type {
   BatchSide,
   ClusterBatch,

@@ -25,7 +25,7 @@ const TIMES = [
     "gateSeconds",
     10,
     "how long a phase's tests may fail before it is rolled back",
-    "120; 45 if guarded; after a restart, its timeout plus 60",
+    "10; while something is on its way: 120, 45 if guarded, or the restart timeout plus 60",
   ],
   [
     "manualTimeout",

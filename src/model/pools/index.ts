@@ -26,7 +26,13 @@ export {
   subtractRanges,
   type UnreadPool,
 } from "./address-pool.js";
-export { followSessions, listMovedSessions, type MovedSession } from "./learned-routes.js";
+export {
+  followSessions,
+  listLearnedHops,
+  listMovedSessions,
+  type MovedSession,
+  runsRoutingDaemon,
+} from "./learned-routes.js";
 export {
   kubeVipAddressOf,
   listHeld,

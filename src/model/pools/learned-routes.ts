@@ -6,6 +6,7 @@ import type { Host, Route } from "../host.js";
 import type { HostId } from "../identifiers.js";
 import { groupBy } from "../maps.js";
 import { ownerOfAddress, ownerOfRoute } from "../owners/owner.js";
+import { hidesOnlyRoutes } from "../unread.js";
 
 /** A node's session with a router's routing daemon, where the node gets another address. */
 export interface MovedSession {
@@ -39,6 +40,16 @@ export function listMovedSessions(
       return learned === undefined ? [] : { router, ...move, learned };
     }),
   );
+}
+
+/** The neighbours from which a host's routing daemon has learned routes. */
+export function listLearnedHops(host: Host): readonly Ip[] {
+  return listLearned(host).map(({ hop }) => hop);
+}
+
+/** Whether a host's files or routes show a routing daemon. */
+export function runsRoutingDaemon(host: Host): boolean {
+  return host.unmodelled.some(hidesOnlyRoutes) || listLearned(host).length > 0;
 }
 
 function listLearned(host: Host) {

@@ -10,5 +10,6 @@ export { estimateRun, LOG_WATCH_SECONDS, NODE_MONITOR_SECONDS } from "./duration
 export { findStages, type NamedStage } from "./find-stages.js";
 export { cutsNodeLink, type HolderLoss, listHolderLosses } from "./holder-losses.js";
 export { isLightChange, SETTLE_SECONDS, shortenSettling } from "./light-change.js";
-export type { Interruption, PhaseEffects } from "./phase-effects.js";
+export { findEffects, type Interruption, type PhaseEffects } from "./phase-effects.js";
 export { findRecreatedPods } from "./recreated-pods.js";
+export { listPhases } from "./stepped-plan.js";

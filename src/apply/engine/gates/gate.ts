@@ -27,6 +27,7 @@ import { messages } from "../wording/messages.js";
 import { blameSwitch } from "./blame-switch.js";
 import { explainFailure, findSoakSeconds, forgetNeighbours, inspectGuarded } from "./guarded.js";
 import { keepEvidenceOnce } from "./keep-evidence.js";
+import { watchFailures } from "./lasting-failures.js";
 import { type GateAnswer, passGate } from "./measure.js";
 
 /**
@@ -112,6 +113,7 @@ function measure(run: RunContext, trial: RoundTrial, often: Agreement): Promise<
     ...often,
     untilMs: nowMs + secondsLeft(run, trial) * 1000,
     failsAtMs: nowMs + phase.gate.timeoutSeconds * 1000,
+    watch: watchFailures(run.program, phase, nowMs),
     withQuorum: strategy !== "full-stop",
     endsOnAbort: true,
     betweenRounds: keepEvidenceOnce(run, phase),

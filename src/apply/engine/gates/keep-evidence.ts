@@ -1,9 +1,10 @@
 import type { RunContext } from "../rounds/context.js";
 import type { RunPhase } from "../terms/run-program.js";
+import { LASTING_MS } from "./lasting-failures.js";
 import type { GateAsk } from "./measure.js";
 
-/** Shorter losses are usual while neighbours and routes settle. */
-const LASTING_MS = 10_000;
+/** Shorter losses are usual while neighbours and routes settle. A gate that gives up early has then not ended yet. */
+const LOSING_MS = LASTING_MS / 2;
 const READING_MS = 10_000;
 
 /**
@@ -22,7 +23,7 @@ export function keepEvidenceOnce(
       ({ cell, observed }) => cell.expected === "delivered" && observed === "lost",
     );
     if (!hasLoss) workedMs = nowMs;
-    const isTime = nowMs - workedMs >= LASTING_MS && leftMs >= 2 * READING_MS;
+    const isTime = nowMs - workedMs >= LOSING_MS && leftMs >= 2 * READING_MS;
     if (!isWanted || !isTime || ports.control.wish() !== "go-on") return;
     isWanted = false;
     await ports.keepEvidence?.(phase.number, readings, READING_MS);

@@ -10,8 +10,10 @@ import { leaveIfWished, note, type RunContext } from "../rounds/context.js";
 import { servicesHeld } from "../rounds/services.js";
 import { describeLostLogins } from "../terms/lost-logins.js";
 import type { RunPhase } from "../terms/run-program.js";
+import { describeAwaited } from "../wording/describe-awaited.js";
 import { describeReadings } from "../wording/describe-readings.js";
 import { messages } from "../wording/messages.js";
+import { type FailureWatch, LASTING_MS, type Outlook } from "./lasting-failures.js";
 
 /** What must agree, how many times, and by when. */
 export interface GateAsk {
@@ -24,6 +26,8 @@ export interface GateAsk {
   readonly untilMs: number;
   /** An earlier end for a gate that fails. One that agrees by then may finish its count. */
   readonly failsAtMs?: number;
+  /** Ends the gate still earlier, once a failure is seen to last. */
+  readonly watch?: FailureWatch | null;
   /** Whether agreement reached after `untilMs` counts. By default it does not, since a rollback timer is running. */
   readonly mayBeLate?: true;
   /** Another measurement of the same cells has just agreed, so that a ping that must fail needs no second timeout. */
@@ -76,9 +80,9 @@ const LONGEST_PAUSE_MS = 5000;
 const MOST_NAMED = 8;
 
 /**
- * Measures until all cells agree `consecutive` times in a row over at least `settleSeconds`, time runs out, or the operator aborts (if
- * that ends this gate). An unmeasured cell or quorum never agrees, unless its pods or its Service are gone. One disagreement resets the
- * count.
+ * Measures until all cells agree `consecutive` times in a row over at least `settleSeconds`, time runs out, a failure lasts, or the
+ * operator aborts (if that ends this gate). An unmeasured cell or quorum never agrees, unless its pods or its Service are gone. One
+ * disagreement resets the count.
  */
 export async function passGate(run: RunContext, ask: GateAsk): Promise<GateAnswer> {
   const { clock, emit } = run.ports;
@@ -92,24 +96,46 @@ export async function passGate(run: RunContext, ask: GateAsk): Promise<GateAnswe
     run.lastFailed.cells = disagreements.flatMap(({ cell, observed }) => (observed === "lost" ? cell : []));
     agreements = what.length === 0 ? agreements + 1 : 0;
     if (agreements === 1) firstMs = startedMs;
-    const secondsLeft = Math.max(0, Math.round((endOf(ask, 0) - nowMs) / 1000));
+    const outlook = ask.watch?.(disagreements, startedMs) ?? { kind: "open" };
     const { phase, consecutive: wanted } = ask;
-    emit({ kind: "gate", phase, agreements, wanted, disagreements, problems, secondsLeft });
+    emit({
+      kind: "gate",
+      phase,
+      agreements,
+      wanted,
+      disagreements,
+      problems,
+      ...foresee(ask, outlook, nowMs),
+    });
     const isEnough = agreements >= wanted && nowMs - firstMs >= ask.settleSeconds * 1000;
     if (isEnough && isInTime(ask, nowMs)) {
       await noteGone(run, readings);
       return { passed: true, what: [messages.agreed(agreements)], disagreements };
     }
     const pauseMs = pauseOf(ask, nowMs - startedMs, agreements);
-    if (nowMs + pauseMs > endOf(ask, agreements) || isChanged || isAborted(run, ask)) {
-      return { passed: false, what: what.length > 0 ? what : [messages.tooLate()], disagreements };
-    }
+    const isOver = outlook.kind === "lasting" || nowMs + pauseMs > endOf(ask, agreements);
+    if (isOver || isChanged || isAborted(run, ask))
+      return { passed: false, what: explain(what, outlook, nowMs), disagreements };
     await Promise.all([clock.sleep(pauseMs), ask.betweenRounds?.(readings, endOf(ask, 0) - nowMs)]);
   }
 }
 
 function endOf({ untilMs, failsAtMs = untilMs }: GateAsk, agreements: number): number {
   return agreements > 0 ? untilMs : Math.min(untilMs, failsAtMs);
+}
+
+function explain(what: readonly string[], outlook: Outlook, nowMs: number): readonly string[] {
+  if (outlook.kind === "lasting") return [...what, messages.lasting(nowMs - outlook.sinceMs)];
+  return what.length > 0 ? what : [messages.tooLate()];
+}
+
+/** For the progress line: how long a failing gate goes on, and why. */
+function foresee(ask: GateAsk, outlook: Outlook, nowMs: number): { secondsLeft: number; awaited?: string } {
+  const endMs = Math.min(endOf(ask, 0), "sinceMs" in outlook ? outlook.sinceMs + LASTING_MS : Infinity);
+  const secondsLeft = Math.max(0, Math.round((endMs - nowMs) / 1000));
+  return outlook.kind === "awaiting"
+    ? { secondsLeft, awaited: describeAwaited(outlook.awaited) }
+    : { secondsLeft };
 }
 
 /** The operator is told once what the gates no longer test. */

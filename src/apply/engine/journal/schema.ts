@@ -8,6 +8,7 @@ import {
   ok,
   type Result,
 } from "#model/index.js";
+import { AWAITED_KINDS } from "../terms/awaited.js";
 import type { ClusterBatch } from "../terms/cluster-batch.js";
 import type { HostStep, RunPhase, RunPolicy, RunProgram } from "../terms/run-program.js";
 import type { JournalEntry } from "./entry.js";
@@ -134,6 +135,11 @@ const phase = z.object({
   number: z.int().positive(),
   steps: z.array(step),
   gate: z.object({ consecutive: z.number(), settleSeconds: z.number(), timeoutSeconds: z.number() }),
+  awaited: z
+    .array(
+      z.object({ kind: z.enum(AWAITED_KINDS), hosts: z.array(host), podNetworks: strings.exactOptional() }),
+    )
+    .exactOptional(),
   expected: z.array(cell),
   handwork: z
     .object({

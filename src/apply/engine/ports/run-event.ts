@@ -21,6 +21,8 @@ export type RunEvent =
       readonly disagreements: readonly CellReading[];
       /** What else keeps the gate from passing, such as a quorum; for people. Older versions lack it. */
       readonly problems?: readonly string[];
+      /** What may still mend the probes that fail; for people. */
+      readonly awaited?: string;
       readonly secondsLeft: number;
     }
   /** `for` is for people. `log-watch`: the wait after the last phase. */

@@ -2,6 +2,7 @@ import type { CHECKING_TOOLS, CommandWords, GuardedCommands, HostId } from "#mod
 import type { Cell } from "#model/probes/index.js";
 import type { Strategy } from "#plan/search/index.js";
 import type { SwitchPort } from "#plan/steps/index.js";
+import type { Awaited } from "./awaited.js";
 import type { ClusterBatch } from "./cluster-batch.js";
 import type { TrialBoot } from "./trial-boot.js";
 import type { WatchedQuorum } from "./watched-quorum.js";
@@ -110,6 +111,8 @@ export interface RunPhase {
     readonly settleSeconds: number;
     readonly timeoutSeconds: number;
   };
+  /** What its gate may have to wait for. Missing in the runs of older releases: anything. */
+  readonly awaited?: readonly Awaited[];
   /** After the phase. */
   readonly expected: readonly Cell[];
   /** Manual steps before its hosts begin, if any. */
@@ -160,7 +163,7 @@ export interface RunPolicy {
   readonly rebootSeconds?: number;
   /** How long a guarded activation may take; by default it depends on the tool. */
   readonly activationSeconds?: number;
-  /** How long a gate may keep failing; by default it depends on the phase. */
+  /** How long a gate keeps trying; by default it depends on the phase, and on what fails. */
   readonly gateSeconds?: number;
   /** How long a node's unit may take to be ready; by default it depends on its last start. A run has that of its slowest node. */
   readonly restartSeconds?: number;

@@ -210,6 +210,8 @@ export const messages = {
     "The journal is truncated, the host was changed manually, or it lost its state in a reboot. Restore the complete journal, or run `pointsman rollback` to undo what remains of this run.",
   agreed: (times: number): string =>
     `all probes gave the expected result${times === 1 ? "" : ` ${times} times in a row`}`,
+  lasting: (ms: number): string =>
+    `this lasted ${Math.round(ms / 1000)} s, and nothing was on its way to mend it (\`--gate-timeout\` waits longer)`,
   tooLate: (): string => "the results matched the plan, but not often enough before the timeout",
   noReading: (): string => "the probe returned no result",
   noQuorum: (reading: Exclude<HealthReading, { kind: "healthy" }>): string =>

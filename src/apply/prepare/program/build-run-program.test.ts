@@ -366,7 +366,7 @@ describe("The run of a small cluster", () => {
         .filter((key) => key !== "phases")
         .sort(),
     );
-    expect(Object.keys(phases[0] ?? {}).sort()).toEqual(["expected", "gate", "number", "steps"]);
+    expect(Object.keys(phases[0] ?? {}).sort()).toEqual(["awaited", "expected", "gate", "number", "steps"]);
     expect([rest.movingAddresses, rest.policy]).toEqual([
       [],
       { ...DEFAULT_POLICY, pauses: false, awaitsConfirmation: false, deadlineSeconds: 200 },

@@ -15,7 +15,7 @@ import {
   ok,
   type Result,
 } from "#model/index.js";
-import { formatIp, formatPrefix } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import {
   clustersOf,
   guardedStepsOf,
@@ -25,9 +25,10 @@ import {
   type Ways,
 } from "#plan/file/index.js";
 import { findTightClusters, statesOf } from "#plan/search/index.js";
-import { findBatches, findStarts, touchesNodes } from "./cluster-batches.js";
+import { findBatches, findStarts, listPodNetworks, touchesNodes } from "./cluster-batches.js";
 import { deadlineBudget } from "./deadline.js";
 import { choosePairs, expectCells, type GatePair } from "./expected-cells.js";
+import { withAwaited } from "./find-awaited.js";
 import { findPersist, findUnbuilt, type Persist, type WriteRequest } from "./find-persist.js";
 import { buildEarlySteps, buildGuardedPhases } from "./guarded-phases.js";
 import { buildHostStep } from "./host-step.js";
@@ -103,9 +104,8 @@ export function buildRunProgram(ready: ReadyPlan, request: BuildRequest): Result
     policy: policy.value,
     ...(plan.fix && { fix: { keepsQuorum: false } }),
   };
-  return ok(
-    openMeasured(shortenIfLight(withTimeLimits(program, request.policy), ready, request.policy), ready),
-  );
+  const timed = shortenIfLight(withTimeLimits(program, request.policy), ready, request.policy);
+  return ok(openMeasured(withAwaited(timed, ready), ready));
 }
 
 /** Hosts with the same elected addresses share an entry. */
@@ -206,14 +206,11 @@ function findTight({ plan, changes, states }: ReadyPlan): ReturnType<typeof find
 export function clusterFacts(ready: ReadyPlan): Pick<RunProgram, "podNetworks" | "tightClusters" | "starts"> {
   const starts = findStarts(ready);
   const tightClusters = findTight(ready).map(({ cluster }) => cluster);
-  const networks = [...ready.states[0].hosts.values()].flatMap(({ owners }) =>
-    [owners, owners?.ipv6].flatMap((each) => each?.podNetworks ?? []),
-  );
   const followsNodes = [...ready.changes.values()].some(({ operations }) =>
     operations.some((each) => each.kind === "owner-acts" && each.announced !== null && !each.isLease),
   );
   return {
-    ...(touchesNodes(ready) || followsNodes ? { podNetworks: [...new Set(networks.map(formatPrefix))] } : {}),
+    ...(touchesNodes(ready) || followsNodes ? { podNetworks: listPodNetworks(ready) } : {}),
     ...(starts.length === 0 ? {} : { starts }),
     ...(tightClusters.length === 0 ? {} : { tightClusters }),
   };

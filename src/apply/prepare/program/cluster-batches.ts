@@ -11,7 +11,7 @@ import {
   roleOf,
   type Snapshot,
 } from "#model/index.js";
-import { formatIp } from "#model/ip/index.js";
+import { formatIp, formatPrefix } from "#model/ip/index.js";
 import { findTunnelSources, nodeAddressOf } from "#model/nodes/index.js";
 import { buildRunStep, clustersOf, type RunStep } from "#plan/file/index.js";
 import { findEtcdMembers } from "#plan/search/index.js";
@@ -164,4 +164,12 @@ function has({ forward }: RunStep, matches: (operation: Operation) => boolean): 
 function peersIn({ states }: ReadyPlan, member: HostId, index: number): readonly string[] {
   const host = states[index]?.hosts.get(member);
   return host === undefined ? [] : peersAt(host);
+}
+
+/** The networks of the pods of all clusters, in both families. */
+export function listPodNetworks({ states: [start] }: ReadyPlan): readonly string[] {
+  const networks = [...start.hosts.values()].flatMap(({ owners }) =>
+    [owners, owners?.ipv6].flatMap((each) => each?.podNetworks ?? []),
+  );
+  return [...new Set(networks.map(formatPrefix))];
 }

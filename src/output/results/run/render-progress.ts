@@ -72,9 +72,13 @@ export function describeActivity(event: RunActivity, isKnown = false): string {
 /** What holds the run up, without the time. A probe that could not be sent says less than any other problem. */
 export function describeObstacle(event: Exclude<RunActivity, { readonly kind: "intent" }>): string {
   if (event.kind === "waiting") return event.for;
-  const { agreements, wanted, disagreements, problems = [] } = event;
+  const { agreements, wanted, disagreements, problems = [], awaited } = event;
   const probes = disagreements.filter(({ observed }) => observed !== "not-measured" || problems.length === 0);
-  const obstacles = [describeReadings(probes, 1).join(" "), ...problems.slice(0, 1)].filter(Boolean);
+  const obstacles = [
+    describeReadings(probes, 1).join(" "),
+    ...problems.slice(0, 1),
+    awaited && `waiting for ${awaited}`,
+  ].filter(Boolean);
   return obstacles.join("; ") || `${Math.min(agreements, wanted)} of ${wanted} rounds passed`;
 }
 

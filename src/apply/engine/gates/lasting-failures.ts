@@ -1,0 +1,103 @@
+import { contains, parseIp, parseIpPrefix } from "#model/ip/index.js";
+import {
+  type Cell,
+  type CellReading,
+  isOfHolder,
+  readCellTarget,
+  readWorkloadTarget,
+} from "#model/probes/index.js";
+import type { Awaited } from "../terms/awaited.js";
+import type { RunPhase, RunProgram } from "../terms/run-program.js";
+
+/** A lossy link drops another probe in each measurement. A fault drops the same one every time. */
+const TIMES = 3;
+
+/** Linux goes on using a stale neighbour entry for 5 s, and probes it for 3 s, before it asks afresh; arp(7). */
+export const LASTING_MS = 10_000;
+
+/**
+ * An earlier gate may have passed without sending anything over what its phase set off, such as a link that had no address yet. STP, the
+ * slowest of these, takes 50 s. A cluster may take any time.
+ */
+const AFTER_EARLIER_PHASE_MS = 60_000;
+
+/** A holder can fail over at any moment, whatever the phase does. */
+const ELECTION: Awaited = { kind: "election", hosts: [] };
+
+/** What the failures so far mean for a gate. */
+export type Outlook =
+  /** No probe has failed in the last measurement. */
+  | { readonly kind: "open" }
+  | { readonly kind: "awaiting"; readonly awaited: Awaited }
+  /** Nothing can mend a probe that has been failing since then. */
+  | { readonly kind: "failing" | "lasting"; readonly sinceMs: number };
+
+/** Takes the disagreements of a measurement, and the time at which it began. */
+export type FailureWatch = (disagreements: readonly CellReading[], startedMs: number) => Outlook;
+
+/** Finds what may still mend each of the failing probes, at some time after the gate began. */
+type FindAwaited = (failing: readonly Cell[], elapsedMs: number) => readonly (Awaited | undefined)[];
+
+/**
+ * Follows the failures of a gate that begins now, to tell when waiting is of no more use: harm stays in effect for as long as a gate waits.
+ * Only probes that were sent count. A silent host or a cluster that is not ready says nothing about the cause.
+ *
+ * @returns null if the gate must use its whole time, because the operator has chosen that, or an older release has begun the run.
+ */
+export function watchFailures(program: RunProgram, phase: RunPhase, nowMs: number): FailureWatch | null {
+  if (phase.awaited === undefined || program.policy.gateSeconds !== undefined) return null;
+  const findAwaited = buildFinder(program, phase);
+  let streaks = new Map<string, { readonly sinceMs: number; readonly times: number }>();
+  return (disagreements, startedMs) => {
+    const failing = disagreements.flatMap(({ cell, observed }) => (observed === "not-measured" ? [] : cell));
+    const excuses = findAwaited(failing, startedMs - nowMs);
+    const names = failing.flatMap(({ from, to }, index) => (excuses[index] ? [] : `${from} ${to}`));
+    streaks = new Map(
+      names.map((name) => {
+        const { sinceMs = startedMs, times = 0 } = streaks.get(name) ?? {};
+        return [name, { sinceMs, times: times + 1 }];
+      }),
+    );
+    const [longest] = [...streaks.values()].sort((one, other) => other.times - one.times);
+    if (longest === undefined)
+      return excuses[0] ? { kind: "awaiting", awaited: excuses[0] } : { kind: "open" };
+    const { sinceMs, times } = longest;
+    return { kind: times >= TIMES && startedMs - sinceMs >= LASTING_MS ? "lasting" : "failing", sinceMs };
+  };
+}
+
+function buildFinder({ phases, movingAddresses, elected = [] }: RunProgram, phase: RunPhase): FindAwaited {
+  const own = phase.awaited ?? [];
+  const earlier = phases
+    .flatMap(({ number, awaited = [] }) => (number < phase.number ? awaited : []))
+    .reverse();
+  const moving = new Set([...movingAddresses, ...elected.flatMap(({ addresses }) => addresses)]);
+  const peers = new Set(phase.expected.flatMap(({ to, controls }) => (controls === undefined ? [] : to)));
+  const isElected = ({ to }: Cell): boolean =>
+    isOfHolder(to) ||
+    readWorkloadTarget(to)?.kind === "load-balancer" ||
+    moving.has(readCellTarget(to).address);
+  return (failing, elapsedMs) => {
+    const isRecent = elapsedMs < AFTER_EARLIER_PHASE_MS;
+    const pending = [
+      ...own,
+      ...earlier.filter(({ podNetworks }) => isRecent || podNetworks !== undefined),
+      ...(failing.some(isElected) ? [{ ...ELECTION, podNetworks: [] }] : []),
+    ];
+    return failing.map((cell) =>
+      isElected(cell)
+        ? ELECTION
+        : pending.find(
+            ({ podNetworks }) => podNetworks === undefined || mayNeedCluster(cell, podNetworks, peers),
+          ),
+    );
+  };
+}
+
+/** Pings of hosts and connections to peers in use do without the cluster. Any other probe may need it: even a DNS server can be a pod. */
+function mayNeedCluster({ to }: Cell, podNetworks: readonly string[], peers: ReadonlySet<string>): boolean {
+  const { address, probe } = readCellTarget(to);
+  const ip = parseIp(address);
+  if (ip === null || (probe.kind === "tcp" && !peers.has(to))) return true;
+  return podNetworks.flatMap((text) => parseIpPrefix(text) ?? []).some((network) => contains(network, ip));
+}
