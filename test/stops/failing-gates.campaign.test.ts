@@ -20,8 +20,10 @@ async function whileMounted(admitted: string, work: () => Promise<unknown>): Pro
   await once(server.stdout, "data");
   const chain = `type filter hook input priority 0; tcp dport 2049 ip saddr != { ${admitted} } drop;`;
   const rules = [`nft 'table ip nas { chain input { ${chain} }; }'`, "nft delete table ip nas"] as const;
+  // A run does not remove an address from under an open connection.
+  const untilMoved = 'timeout 900 sh -c "until ip address | grep -q 10.7.0.33; do sleep 1; done"';
   const client = [
-    `systemd-run -q -u client -p Type=forking bash -ec 'exec 5<>/dev/tcp/${NAS}/2049; sleep 900 &'`,
+    `systemd-run -q -u client -p Type=forking bash -ec 'exec 5<>/dev/tcp/${NAS}/2049; ${untilMoved} &'`,
     "systemctl stop client; ss -K dport = 2049",
   ] as const;
   try {
