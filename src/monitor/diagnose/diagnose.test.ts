@@ -60,6 +60,40 @@ describe("A diagnosis", () => {
     expect(diagnose(caseOf("vtep-mac-mismatch")).missing).toEqual([]);
   });
 
+  it("denies no default route that the paste shows, and does not ask for it", () => {
+    const log = 'n1$ journalctl -u k3s\nlevel=fatal msg="unable to select an IP from default routes."\n';
+    const routes = (host: string, own: string): string =>
+      `${host}$ ip route\ndefault via ${own}.1 dev eth0\n${own}.0/24 dev eth0 proto kernel scope link src ${own}.2`;
+    const said = (text: string): string => {
+      const { causes, missing } = diagnose(text);
+      return [...causes.map(({ summary }) => summary), ...missing].join("\n");
+    };
+    expect(said(log + routes("n1", "10.1.0"))).not.toMatch(/has no default route|ip route show/);
+    expect(diagnose(log + routes("n1", "169.254.7")).causes.map((cause) => cause.class)).toEqual([
+      "default-route-unusable-source",
+    ]);
+    expect(said(log + routes("n2", "10.1.0"))).toContain("`n1` has no default route");
+  });
+
+  it.each([
+    ["service-cidr: [fd43::/112]", "`service-cidr`", "`node-ip`"],
+    ["node-ip: [fd00::1]", "`node-ip`", "`service-cidr`"],
+  ])("blames the setting that k3s names: %s", (setting, blamed, other) => {
+    const { causes } = diagnose(
+      `cluster-cidr: [10.42.0.0/16] and ${setting}, must share the same IP version`,
+    );
+    expect(causes.map(({ summary }) => [summary.includes(blamed), summary.includes(other)])).toEqual([
+      [true, false],
+    ]);
+  });
+
+  it("leaves out the addresses of a dropped packet if its log line is cut", () => {
+    const { causes } = diagnose("n1$ dmesg\n[UFW BLOCK] IN=cni0 OUT=eth0");
+    expect(causes.find((cause) => cause.class === "forward-drop")?.summary).toMatch(
+      /drops packets that come in on `cni0`/,
+    );
+  });
+
   it("takes no address of a refused route for a destination", () => {
     const paste =
       "n1$ route add -net 10.9.0.0 gw 10.8.0.1 netmask 255.255.255.0\nSIOCADDRT: Network is unreachable";

@@ -39,7 +39,7 @@ export const LINK_FAULTS = {
     ],
   },
   "dual-stack-node-ip": {
-    title: "Node IP is not dual-stack",
+    title: "Mismatched IP families",
     rival: "The cluster should be IPv4-only, and the IPv6 CIDRs are a mistake.",
     decide: [
       "ip -br address; grep -r -e node-ip -e cidr /etc/rancher",

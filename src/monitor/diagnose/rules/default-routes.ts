@@ -2,7 +2,7 @@ import { type Group, grouped, hasRole } from "#model/index.js";
 import { contains, type Ip, isLinkLocalIp, isLoopbackIp, parseIPv4, prefix } from "#model/ip/index.js";
 import { type AddressFact, type Evidence, logged } from "../paste/evidence.js";
 import { kindOfLink } from "../paste/links.js";
-import { isWhole, type Line } from "../paste/pieces.js";
+import { isUnowned, isWhole, type Line } from "../paste/pieces.js";
 import type { RouteFact } from "../paste/routes.js";
 import { behind } from "../paste/words.js";
 import { named, namedAll, naming } from "./naming.js";
@@ -27,6 +27,9 @@ export const noDefaultRoute: PasteRule = (evidence) => {
     /\bno default (?:route|gateway)|(?:unable to|cannot|could not|couldn't|failed to) (?:find|get|determine) (?:a |the )?default (?:route|interface|gateway)|select an IP from default routes|default (?:route|gateway) not found/i,
     /^(?!.*\bI?P?v6\b)/i,
   );
+  const routed = distinct(defaults(evidence), hostOf);
+  const answered = new Set(routed.flatMap((route) => about(route, complaints, evidence)));
+  const unanswered = complaints.filter((line) => !answered.has(line));
   const unreachable = logged(evidence, /network is unreachable/i, /^(?!.*\[[\da-f:]+\]:\d)/);
   const lost = evidence.failures.filter(({ line }) => unreachable.includes(line));
   const tables = grouped(suspect(evidence.routes), ({ line }) => line.piece).filter(
@@ -46,11 +49,12 @@ export const noDefaultRoute: PasteRule = (evidence) => {
         hosts: [hostOf(routes[0])],
       }),
     ),
-    ...given(complaints, (line) => ({
+    ...given(unanswered, (line) => ({
       basis: "fault",
       summary: summary(line.piece.host),
-      lines: complaints,
+      lines: unanswered,
     })),
+    ...findLateRoute(complaints, evidence),
     ...given(evidence.routes.length === 0 ? lost : [], (first) => ({
       basis: "sign",
       summary: summary(hostOf(first)),
@@ -60,6 +64,31 @@ export const noDefaultRoute: PasteRule = (evidence) => {
   const events = listCarrierEvents(evidence);
   return found.map((each) => withLostCarrier(each, events));
 };
+
+/** The lines that speak of the host with this route. Prose names no host, so it counts only if no other host has routes. */
+function about(route: Way, lines: readonly Line[], { routes }: Evidence): readonly Line[] {
+  const host = hostOf(route);
+  const isAlone = lines.some(isUnowned) && suspect(routes).every((each) => hostOf(each) === host);
+  return lines.filter((line) => line.piece.host === host || (isAlone && isUnowned(line)));
+}
+
+/** A program has missed a default route that the paste shows, and nothing is wrong with that route now. */
+function findLateRoute(complaints: readonly Line[], evidence: Evidence): readonly Suspicion[] {
+  if (complaints.length === 0) return [];
+  const faulty = unusableSource(evidence).flatMap(({ basis, lines }) => (basis === "sign" ? [] : lines));
+  const late = [...byHost(defaults(evidence)).values()]
+    .filter((routes) => !routes.some(({ line }) => faulty.includes(line)))
+    .flatMap(([route]) => about(route, complaints, evidence).map((line) => ({ line, route })));
+  return given(late, ({ line, route }) => ({
+    basis: "fault",
+    summary: `${named(hostOf(route))} had no usable default route when this was logged, although the paste shows one${naming(" on", [route.link])}. The route may have come after the program started, or have been gone for a time.`,
+    lines: [line, route.line],
+    hosts: [hostOf(route)],
+    command: "journalctl --grep 'INTERFACE|default route'",
+    shows: "that the interface got its address or its route only after the complaint",
+    values: { INTERFACE: route.link },
+  }));
+}
 
 /** A line in which an interface loses its carrier or gets it back. */
 interface CarrierEvent {
@@ -156,12 +185,18 @@ export const unusableSource: PasteRule = (evidence) => {
         : [{ line, via, source, link: behind("dev", line.text) ?? "" }];
     }),
   );
+  const refusals = logged(evidence, /select an IP from default routes/i);
   const usual = byHost(defaults(evidence).toSorted((a, b) => a.metric - b.metric));
   return [...new Map<string, Group<Way>>([...looked, ...usual])].flatMap(([host, [route, next]]) => {
     const held = addresses.get(host) ?? [];
     const own = held.filter(({ link }) => link === route.link);
     const chosen = (looked.get(host) ?? []).filter(({ link }) => link === route.link);
-    const source = chosen[0]?.source ?? route.source ?? own[0]?.cidr.address;
+    const refused = about(route, refusals, evidence).slice(0, 1);
+    // A dummy default route is harmless with `node-ip`, so its subnet's route counts only if Kubernetes has refused it.
+    const subnets = (refused.length === 0 ? [] : evidence.networks).filter(
+      (each) => hostOf(each) === host && each.link === route.link && each.own !== null,
+    );
+    const source = chosen[0]?.source ?? route.source ?? own[0]?.cidr.address ?? subnets[0]?.own ?? undefined;
     const holder = held.find(({ cidr }) => cidr.address === source);
     const isBare = source === undefined && shown.has(`${host} ${route.link}`);
     const why = isBare
@@ -170,8 +205,13 @@ export const unusableSource: PasteRule = (evidence) => {
     const doubt = why ?? whyDoubtful(route, { source, next, own });
     return given(doubt === null ? [] : [doubt], () => ({
       basis: why === null ? "sign" : "fault",
-      summary: `The default route on ${named(host)} uses ${named(route.link)}${naming(" via", [route.via])}, but ${doubt}. Replies cannot come back${naming(". This route takes precedence over the one on", usual.has(host) ? [next?.link] : [])}.`,
-      lines: linesOf([route, ...chosen, ...(holder === undefined ? own : [holder])]),
+      summary: `The default route on ${named(host)} uses ${named(route.link)}${naming(" via", [route.via])}, but ${doubt}. ${refused.length === 0 ? "Replies cannot come back" : "Kubernetes cannot take its node IP from there"}${naming(". This route takes precedence over the one on", usual.has(host) ? [next?.link] : [])}.`,
+      lines: [
+        ...refused,
+        ...linesOf([route, ...chosen, ...(holder === undefined ? own : [holder]), ...subnets]),
+      ],
+      hosts: [host],
+      ...(refused.length === 0 ? {} : { shows: "a `src` address that is link-local or belongs to no NIC" }),
     }));
   });
 };

@@ -26,7 +26,7 @@ export const forwardDrop: PasteRule = (evidence) => {
   return [
     ...given(forwarded, ({ from, to, link, onward }) => ({
       basis: "fault",
-      summary: `The FORWARD chain of the firewall${name} drops packets from ${named(from)} on ${named(link)} to ${named(to)} on ${named(onward)}.`,
+      summary: `The FORWARD chain of the firewall${name} drops packets${naming(" from", [from])}${naming(" to", [to])} that come in on ${named(link)} and leave on ${named(onward)}.`,
       lines: linesOf(forwarded),
       against: "The firewall has logged the dropped packets.",
     })),

@@ -12,7 +12,7 @@ import { kindOfLink } from "../paste/links.js";
 import type { NodeFact } from "../paste/nodes.js";
 import type { Line } from "../paste/pieces.js";
 import { addressesIn, hostAddressesIn } from "../paste/words.js";
-import { named, namedAll, naming } from "./naming.js";
+import { aside, named, namedAll, naming } from "./naming.js";
 import {
   by,
   byHost,
@@ -158,12 +158,32 @@ function findPublicPeers(evidence: Evidence): readonly Suspicion[] {
   }));
 }
 
-/** k3s wants the same families in its ranges and in `node-ip`. */
-export const dualStack: PasteRule = (evidence) => {
+/** k3s wants the same families in both its ranges and in `node-ip`. */
+export const dualStack: PasteRule = (evidence) => [
+  ...findMixedRanges(evidence),
+  ...findSingleNodeIp(evidence),
+];
+
+const MIXED_RANGES = /cluster-cidr: \[(.*?)\] and service-cidr: \[(.*?)\]/;
+
+function findMixedRanges(evidence: Evidence): readonly Suspicion[] {
+  return given(logged(evidence, MIXED_RANGES), (line) => {
+    const [, pods = "", services = ""] = MIXED_RANGES.exec(line.text) ?? [];
+    return {
+      basis: "fault",
+      summary: `\`cluster-cidr\`${aside(pods.split(" "))} and \`service-cidr\`${aside(services.split(" "))} have different IP families. k3s and RKE2 start only if both have the same ones.`,
+      lines: [line],
+      command: "grep -r cidr /etc/rancher /etc/systemd/system",
+      shows: "an IP family that only one of the two settings has",
+    };
+  });
+}
+
+function findSingleNodeIp(evidence: Evidence): readonly Suspicion[] {
   const refused = logged(
     evidence,
     /must share the same IP version|dual-?stack.{0,60}(?:node.?ip|no IPv6)|no IPv6 (?:address|was found)|failed to (?:find|get) (?:default )?(?:IPv6|v6)|IP family .* must match|failed to validate secondaryNodeIP|node.?ips?\b.{0,60}(?:dual-?stack|IP famil)/i,
-  );
+  ).filter(({ text }) => !MIXED_RANGES.test(text));
   const ranges = settingsOf(
     evidence,
     /^(?:(?:cluster|service|pod-network)-cidr|(?:pod|service)Subnet)$/,
@@ -176,4 +196,4 @@ export const dualStack: PasteRule = (evidence) => {
     summary: `The cluster CIDRs${naming("", gathered([...refused, ...linesOf(ranges)], (text) => text.match(/(?<![\w.:])[\da-f]+[.:][\da-f.:]+\/\d+/g) ?? []).slice(0, 2))} and \`node-ip\`${naming("", captured(lines, /node-ip\W+([\da-f]+[.:][\da-f.:]+)/))} have different IP families. A dual-stack cluster needs an IPv4 and an IPv6 address on each node.`,
     lines: [...lines, ...linesOf(ranges)],
   }));
-};
+}

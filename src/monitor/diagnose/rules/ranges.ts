@@ -71,7 +71,7 @@ export const podsOverlapLan: PasteRule = (evidence) => {
       .slice(0, 2);
     return {
       basis: pairs.length > 0 ? "fault" : "sign",
-      summary: `The pod network ${named(pod.prefix)}${naming(" on", [pod.link])} overlaps ${namedAll(needed.map(by("prefix")))}${naming(" on", needed.map(by("link")))}, which the hosts need${naming(" for", [...needed.map(by("own")), ...lost.map((each) => each.prefix.address)])}. Traffic to those addresses stays in the pod network.`,
+      summary: `The pod network ${named(pod.prefix)}${naming(" on", [pod.link])} overlaps ${namedAll(needed.map(by("prefix")))}${naming(" on", needed.map(by("link")))}, which the hosts need${naming(" for", [...needed.map(by("own")), ...lost.map((each) => each.prefix.address)])}. An address in the overlap can be reached on only one side.`,
       lines: linesOf([pod, ...needed]),
       values: { ADDRESS: lost[0]?.prefix.address },
     };
