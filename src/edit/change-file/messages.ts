@@ -5,6 +5,7 @@ import {
   type HostId,
   type Issue,
   issuesOf,
+  type LinkName,
   nearestNames,
   type Source,
 } from "#model/index.js";
@@ -137,6 +138,11 @@ export const mistake = {
     source: router.source,
     message: `The router \`${formatIp(router.ip)}\` is outside the subnets of the hosts that use it.`,
     hint: `Add the router's prefix length, for example \`${formatIp(router.ip)}/${isIPv6(router.ip) ? 64 : 24}\`.`,
+  })),
+  leasedNetwork: error.located("router-on-lease", (router: StatedRouter, host: HostId, link: LinkName) => ({
+    source: router.source,
+    message: `The subnet of the router \`${formatIp(router.ip)}\` is not known: \`${link}\` on \`${host}\` gets its address from a lease, which the config files do not show.`,
+    hint: `Run \`pointsman collect\` to read the lease. Or add the router's prefix length, for example \`${formatIp(router.ip)}/${isIPv6(router.ip) ? 64 : 24}\`, and plan with \`--guarded\`.`,
   })),
   noWiring: error.located("router-without-segment", (router: StatedRouter) => ({
     source: router.source,

@@ -243,6 +243,15 @@ describe("a declared router", () => {
     expect(planned(planChangeFile(files)).outcome.kind).toBe("proved");
   });
 
+  it("is not said to be outside a subnet that only a lease would show", () => {
+    const changes = "[{ hosts: n1, routes: { add: [10.9.0.0/16 via 10.8.0.2] } }]";
+    const files = home("10.8.0.2: { forwards: 10.9.0.0/16 }", { changes });
+    const leased = { ...files, "n1.yaml": "network: { version: 2, ethernets: { eth0: { dhcp4: true } } }\n" };
+    expect(planChangeFile(leased)).toMatch(
+      /subnet of the router `10.8.0.2` is not known: `eth0` on `n1` gets its address from a lease/,
+    );
+  });
+
   it("needs a prefix length if no host's subnet contains it", () => {
     const changes = "[{ hosts: role=node, gateway: 10.0.0.1, onlink: true }]";
     expect(planChangeFile(home("10.0.0.1: { forwards: default }", { changes }))).toBe(

@@ -18,8 +18,8 @@ import {
   type Segment,
   type SegmentId,
 } from "#model/index.js";
-import { familyOf, formatIp, type Ip, isOnEveryLink, samePrefix } from "#model/ip/index.js";
-import { aimedRoutes, type HostAim, isDynamic, isInSubnet } from "./host-aim.js";
+import { type Family, familyOf, formatIp, type Ip, isOnEveryLink, samePrefix } from "#model/ip/index.js";
+import { aimedRoutes, type HostAim, isDynamic, isInSubnet, leasedAddresses } from "./host-aim.js";
 import { mistake, note } from "./messages.js";
 
 /** The fleet before and after a change, with the routers that the change file declares. */
@@ -186,7 +186,12 @@ function findPlace(
   if (senders.length === 0) return mistake.unusedRouter(router, nextHops(aims));
   const length =
     router.length ?? mostFrequent(senders.flatMap(({ aim, link }) => lengthAt(router.ip, aim, link) ?? []));
-  if (length === null) return mistake.noNetwork(router);
+  if (length === null) {
+    const blind = senders.find(({ aim, link }) => lacksLease(aim, link, familyOf(router.ip)));
+    return blind === undefined
+      ? mistake.noNetwork(router)
+      : mistake.leasedNetwork(router, blind.aim.host.id, blind.link);
+  }
   const sockets = indexSockets(segments);
   const plugs = senders.flatMap(({ aim, link }) => findPlug(aim.booted, link, sockets) ?? []);
   const text = mostFrequent(plugs.map(plugText));
@@ -201,6 +206,12 @@ function linksTo(ip: Ip, aim: HostAim): readonly LinkName[] {
     ...aim.booted.routes.filter(({ link }) => isDynamic(aim, link, familyOf(ip))),
   ];
   return [...new Set(ways.flatMap(({ gateway, link }) => (gateway === ip && link !== null ? [link] : [])))];
+}
+
+/** Whether a link gets an address at run time that neither a snapshot nor a reservation shows. */
+function lacksLease(aim: HostAim, link: LinkName, family: Family): boolean {
+  const isKnown = leasedAddresses(aim).some((own) => own.link === link && familyOf(own.ip) === family);
+  return isDynamic(aim, link, family) && !isKnown;
 }
 
 function nextHops(aims: readonly HostAim[]): readonly Ip[] {
