@@ -136,10 +136,14 @@ function sayUnexplained(host: HostId): string {
 function sayUnread(unread: readonly HostId[], { alike }: RatedChange): string | null {
   if (unread.length === 0) return null;
   const hosts = quoted(unread);
-  const isRead = alike.staged.every(
-    ({ id, stages }) => !unread.includes(id) || stages[0]?.filter === undefined,
+  const [issue] = alike.staged.flatMap(({ id, stages }) =>
+    unread.includes(id) ? (stages[0]?.filter?.issue ?? []) : [],
   );
-  return `the firewall on ${hosts} would see this traffic differently, and ${isRead ? "the rules that it would match are not modelled" : "its rules were not read"}`;
+  const lack =
+    issue === undefined
+      ? "the rules that it would match are not modelled"
+      : `its rules were not read (${issue.message.replace(/\.$/, "")})`;
+  return `the firewall on ${hosts} would see this traffic differently, and ${lack}`;
 }
 
 function nameFlow(flow: Flow, { ruleOf }: RatedChange): Omit<BrokenFlow, "before" | "after" | "why"> {

@@ -77,6 +77,12 @@ describe("A change that leads flows through another host", () => {
     expect(move({ s }).outcome.kind).toBe("unknown");
   });
 
+  it("names what is missing if its rules were not read", () => {
+    const said = (s: RulesSketch): string => JSON.stringify(move({ s }).outcome);
+    expect(said({ "iptables-legacy.txt": null })).toMatch(/its rules were not read \([^)]*iptables-legacy/);
+    expect(said(["-A FORWARD -m geoip -j DROP"])).not.toContain("its rules were not read");
+  });
+
   it("is proved through rules that accept them, and again from its file, which stores each line once", () => {
     const rules = ["-P FORWARD DROP", "-A FORWARD -s 10.0.0.0/16 -j ACCEPT"];
     const { outcome, ...ends } = move({ r: rules, s: rules });
