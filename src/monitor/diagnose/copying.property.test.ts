@@ -117,6 +117,7 @@ describe("`diagnose` does not ask", () => {
     ["journalctl -k", "n1# dmesg -T"],
     ["journalctl -u 'k3s*'", 'Jan 04 10:00:00 n1 k3s[9]: level=info msg="Running"'],
     ["journalctl -u 'k3s*'", "n1$ journalctl -b"],
+    ["journalctl -u 'k3s*'", "INFO[0002] Starting k3s"],
     ["tcpdump -ni any", "10:00:00.000001 IP 10.1.0.1.22 > 10.1.0.2.40112: Flags [.]"],
     ["ping", "64 bytes from 10.1.0.2: icmp_seq=1 ttl=64 time=0.4 ms"],
     ["ip neigh", "n1$ uptime && sudo ip n"],

@@ -87,6 +87,15 @@ describe("A diagnosis", () => {
     ]);
   });
 
+  it.each([
+    ["IPv6 was enabled but no IPv6 address was found on node", false],
+    ["failed to get default v6 interface", false],
+    ["failed to validate secondaryNodeIP", true],
+  ])("blames `node-ip` only if a line names it: %s", (line, isBlamed) => {
+    const [first] = diagnose(`n1$ journalctl -u k3s\nlevel=fatal msg="${line}"`).causes;
+    expect([first?.class, first?.summary.includes("node-ip")]).toEqual(["dual-stack-node-ip", isBlamed]);
+  });
+
   it("leaves out the addresses of a dropped packet if its log line is cut", () => {
     const { causes } = diagnose("n1$ dmesg\n[UFW BLOCK] IN=cni0 OUT=eth0");
     expect(causes.find((cause) => cause.class === "forward-drop")?.summary).toMatch(

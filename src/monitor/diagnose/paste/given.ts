@@ -36,7 +36,7 @@ const OUTPUTS = {
   ],
   k3s: [
     /\bjournalctl\b.*(?:k3s|rke2)|\b(?:k3s|rke2)[\w-]*\.log|\blogs? .*k3s/,
-    /\b(?:k3s|rke2)[\w-]*\[\d+\]: |\blevel=\w+ msg=.*\b(?:k3s|rke2)\b/,
+    /\b(?:k3s|rke2)[\w-]*\[\d+\]: |(?:\blevel=\w+ msg=|\b(?:INFO|WARN|ERRO|FATA)\[\S+\] ).*\b(?:k3s|rke2)\b/,
   ],
 } as const;
 

@@ -191,9 +191,22 @@ function findSingleNodeIp(evidence: Evidence): readonly Suspicion[] {
   );
   const single = settingsOf(evidence, /^node-ip$/, /^(?:[\d.]+|[\da-f]*:[\da-f:]+)$/);
   const lines = [...refused, ...(ranges.length > 0 ? linesOf(single) : [])];
+  if (!lines.some(({ text }) => /node.?ip/i.test(text))) return given(lines, () => sayFamilyMissing(lines));
   return given(lines, () => ({
     basis: ranges.length > 0 && refused.some(({ text }) => text.includes("must share")) ? "proof" : "fault",
     summary: `The cluster CIDRs${naming("", gathered([...refused, ...linesOf(ranges)], (text) => text.match(/(?<![\w.:])[\da-f]+[.:][\da-f.:]+\/\d+/g) ?? []).slice(0, 2))} and \`node-ip\`${naming("", captured(lines, /node-ip\W+([\da-f]+[.:][\da-f.:]+)/))} have different IP families. A dual-stack cluster needs an IPv4 and an IPv6 address on each node.`,
     lines: [...lines, ...linesOf(ranges)],
   }));
+}
+
+/** These programs look at an interface or at their own address, so `node-ip` may well have both families. */
+function sayFamilyMissing(lines: readonly Line[]): Suspicion {
+  return {
+    basis: "fault",
+    summary:
+      "A program did not find an address or a default route of an IP family that the cluster uses. The host has none, has it on another interface than the program uses, or got it too late.",
+    lines,
+    command: "ip -br address; ip route show default; ip -6 route show default",
+    shows: "an IP family without a default route, or without a global address on that route's interface",
+  };
 }
