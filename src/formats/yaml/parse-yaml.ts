@@ -1,7 +1,6 @@
 import { Composer, type CST, type Document, Lexer, LineCounter, Parser, type YAMLError } from "yaml";
 import { buildTree } from "./build-tree.js";
 import { lexLoosely } from "./lex-loosely.js";
-import { parseSimpleYaml } from "./parse-simple.js";
 import type { YamlProblem, YamlText } from "./yaml-tree.js";
 
 /** Longer texts are refused: 2 Mi characters are a fleet file of some 12,000 hosts, and take seconds. */
@@ -22,12 +21,6 @@ export function parseYaml(text: string, file: string): YamlText {
       `The YAML is too long: ${text.length} characters (the limit is ${MAX_YAML_LENGTH})`,
     );
   }
-  const tree = parseSimpleYaml(text, file);
-  return tree === null ? parseAnyYaml(text, file) : { tree, problems: [] };
-}
-
-/** The same, but always with the full parser. */
-export function parseAnyYaml(text: string, file: string): YamlText {
   const composed = composeYaml(text);
   if (composed === null) return tooLarge(file, `The YAML has more than ${MAX_DEPTH} levels of nesting`);
   const { document, errors, tokens, lines } = composed;
