@@ -4,10 +4,16 @@ import { Writable } from "node:stream";
 import { pathToFileURL } from "node:url";
 
 const dist = pathToFileURL(`${process.argv[2]}/dist/`);
-// Releases up to 67994ce have a different directory layout.
-const cli = existsSync(new URL("cli", dist)) ? "cli" : "commands/cli";
-const { loadProgram } = await import(new URL(`${cli}/load-program.js`, dist).href);
-const { runCommandLine } = loadProgram(dist);
+const runCommandLine = await load();
+
+/** Releases up to 0.4.0 have a loader of their own, and those up to 67994ce another directory layout. */
+async function load() {
+  const loader = ["cli", "commands/cli"]
+    .map((cli) => new URL(`${cli}/load-program.js`, dist))
+    .find(existsSync);
+  if (loader === undefined) return (await import(new URL("program-cli.js", dist).href)).runCommandLine;
+  return (await import(loader.href)).loadProgram(dist).runCommandLine;
+}
 
 process.on("message", async (/** @type {string[]} */ [folder = ".", ...args]) => {
   process.chdir(folder);

@@ -101,7 +101,7 @@ describe("Each shipped file", () => {
 
   it("finds the package's files with `packagePath`, since a bundle lies elsewhere than its source", () => {
     const own = FILES.filter((path) => readFileSync(join(ROOT, path), "utf8").includes("import.meta"));
-    expect(own).toEqual(["src/commands/cli/main.ts", "src/disk/package-path.ts"]);
+    expect(own).toEqual(["src/disk/package-path.ts"]);
   });
 
   it("leaves randomness to its caller in the pure directories", () => {

@@ -8,6 +8,9 @@ import { ROOT } from "../repository/root.js";
 /** What older releases wrote cannot be reworded. */
 const RELEASED = /(?:^|\/)released-[^/]*$/;
 
+/** These are built again from the reworded modules. */
+const BUNDLE = /\/dist\/(?:library|program-\w+)\.js$/;
+
 /** Marks are CJK characters: there is one for each text of the program, and it prints none itself. */
 const FIRST_MARK = 0x4e00;
 const MARKS = /[\u4e00-\u9fff]/g;
@@ -36,7 +39,7 @@ export function buildReworded(scratch: string): string {
   for (const name of ["package.json", "bin", "dist", "host", "standin"])
     cpSync(join(ROOT, name), join(home, name), {
       recursive: true,
-      filter: (path) => !path.endsWith(".d.ts") && path !== join(ROOT, "dist", "library.js"),
+      filter: (path) => !path.endsWith(".d.ts") && !BUNDLE.test(path),
     });
   // The copy has no source for the mutation tests' condition to find.
   rewrite(home, /^package\.json$/, (text) => text.replace(/"source": .*/, ""));

@@ -2,7 +2,6 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { pathToFileURL } from "node:url";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import * as engine from "#apply/engine/index.js";
 import { runHere } from "../cli/in-process.js";
@@ -31,8 +30,7 @@ beforeAll(() => {
 afterAll(() => rmSync(scratch, { recursive: true, force: true }));
 
 function install(home: string): Installed {
-  const { loadProgram } = load(join(home, "dist/commands/cli/load-program.js"));
-  const { runCommandLine } = loadProgram(pathToFileURL(join(home, "dist/")));
+  const { runCommandLine } = load(join(home, "dist/program-cli.js"));
   return { home, run: (cwd, args) => runHere(cwd, args, {}, runCommandLine) };
 }
 

@@ -122,7 +122,7 @@ kill -KILL $run`;
 
 it("A run on a node, under sudo in an SSH session from the office, does not wait for its own connections", async () => {
   const [desk, keys] = [home.desk, dirname(home.sshConfig)];
-  const parts = ["bin", "dist/pointsman.js", "dist/program.cjs", "host", "package.json"].map((part) =>
+  const parts = ["bin", "dist/pointsman.js", "dist/program-*.js", "host", "package.json"].map((part) =>
     join(ROOT, part),
   );
   const copy = `tar -c "$0" ${keys} ${desk} ${parts.join(" ")} | ssh -F ${keys}/config n2 tar -x -C /`;

@@ -1,11 +1,19 @@
-import { loadProgram } from "./load-program.js";
-
 const args = process.argv.slice(2);
-// This module runs only as dist/pointsman.js, beside the program.
-const program = loadProgram(new URL("./", import.meta.url));
-// Set only after loading, because the code cache is tied to the original flags.
+keepCompiledCode();
+const { runCommandLine } = await import("./run-command-line.js");
+// Set only after loading, because the compile cache is tied to the original flags.
 for (const flag of flagsOfV8()) process.getBuiltinModule("node:v8").setFlagsFromString(flag);
-process.exitCode = await program.runCommandLine(args);
+process.exitCode = await runCommandLine(args);
+
+/** Node.js's default is in /tmp, where another user could leave code for root to run. `sudo -E` keeps `$HOME`, so that is no better. */
+function keepCompiledCode(): void {
+  try {
+    const { homedir } = process.getBuiltinModule("node:os").userInfo();
+    process.getBuiltinModule("node:module").enableCompileCache(`${homedir}/.cache/pointsman`);
+  } catch {
+    // A user of a container may have no account. The program then only starts more slowly.
+  }
+}
 
 function flagsOfV8(): readonly string[] {
   // These compute for only seconds. With inlining, a third of their CPU time goes into compilation, which even 1,000 hosts do not repay.
