@@ -13,7 +13,7 @@ const PURE = [
 ];
 
 /** Code in formats/ that config formats share: splitting, editing and re-reading text, parsing commands and firewall rules, masking secrets. */
-const SYNTAXES = ["yaml", "systemd", "document", "reading", "editing", "netfilter", "commands", "secrets"];
+const SYNTAXES = ["yaml", "systemd", "document", "reading", "editing", "netfilter", "commands", "secrets", "shell"];
 
 /** What each top-level directory may import besides itself, and the reason for the limit. */
 const FOLDERS = {
@@ -91,6 +91,11 @@ const PACKAGES = {
   "get-east-asian-width": ["model/text"],
   diff: ["output/results", "formats/editing"],
   commander: ["output/terminal", "commands"],
+  "jsonc-parser": ["formats/iproute2"],
+  "@rgrove/parse-xml": ["formats/firewalld"],
+  picomatch: ["formats/reading"],
+  "fastest-levenshtein": ["model", "formats/document"],
+  "p-limit": ["hosts"],
 };
 
 module.exports = { PURE, SYNTAXES, FOLDERS, NARROWER, PACKAGES };

@@ -3,16 +3,20 @@ import { join } from "node:path";
 import arrows from "../.arrows.cjs";
 import { ROOT } from "./spawn.js";
 
-/** The only packages that the source may import. None of them depends on another, and the bundles contain them all. */
-const NAMES = Object.keys(arrows.PACKAGES).sort();
+/** The only packages that the source may import. */
+const IMPORTED = Object.keys(arrows.PACKAGES);
+
+/** The bundle contains those, and what they depend on. */
+const NAMES = [...new Set(IMPORTED.flatMap(withDependencies))].sort();
 
 /** @returns {string} The licence of each bundled library. */
 export function renderLicences() {
   const texts = NAMES.map((name) => {
     const folder = join("node_modules", name);
-    const licence = readdirSync(join(ROOT, folder)).find((file) => /^license$/i.test(file)) ?? "LICENSE";
+    const licence =
+      readdirSync(join(ROOT, folder)).find((file) => /^license(?:\.md)?$/i.test(file)) ?? "LICENSE";
     const { version } = JSON.parse(read(join(folder, "package.json")));
-    return `The program and the library contain ${name} ${version}:\n\n${read(join(folder, licence)).trim()}\n`;
+    return `The program contains ${name} ${version}:\n\n${read(join(folder, licence)).trim()}\n`;
   });
   return texts.join("\n\n");
 }
@@ -24,7 +28,8 @@ export function renderLicences() {
  */
 export function renderBillOfMaterials() {
   const own = componentOf("application", "package.json");
-  const components = NAMES.map((name) => componentOf("library", join("node_modules", name, "package.json")));
+  const components = NAMES.map(libraryOf);
+  const purlOf = (/** @type {string} */ name) => libraryOf(name).purl;
   const document = {
     bomFormat: "CycloneDX",
     specVersion: "1.5",
@@ -32,11 +37,29 @@ export function renderBillOfMaterials() {
     metadata: { component: own },
     components,
     dependencies: [
-      { ref: own.purl, dependsOn: components.map(({ purl }) => purl) },
-      ...components.map(({ purl }) => ({ ref: purl, dependsOn: [] })),
+      { ref: own.purl, dependsOn: IMPORTED.map(purlOf).sort() },
+      ...NAMES.map((name) => ({ ref: purlOf(name), dependsOn: dependenciesOf(name).map(purlOf) })),
     ],
   };
   return `${JSON.stringify(document, null, 2)}\n`;
+}
+
+/**
+ * @param {string} name
+ * @returns {string[]}
+ */
+function withDependencies(name) {
+  return [name, ...dependenciesOf(name).flatMap(withDependencies)];
+}
+
+/** @param {string} name */
+function dependenciesOf(name) {
+  return Object.keys(JSON.parse(read(join("node_modules", name, "package.json"))).dependencies ?? {});
+}
+
+/** @param {string} name */
+function libraryOf(name) {
+  return componentOf("library", join("node_modules", name, "package.json"));
 }
 
 /**

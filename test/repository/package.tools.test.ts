@@ -1,16 +1,31 @@
 import { isAscii } from "node:buffer";
 import { spawnSync } from "node:child_process";
-import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, truncateSync } from "node:fs";
+import { cpSync, globSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { buildPointsman } from "./built.js";
 import { ROOT } from "./root.js";
 
-const manifest: { readonly version: string; readonly devDependencies: Readonly<Record<string, string>> } =
-  JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
+const manifest: {
+  readonly version: string;
+  readonly files: readonly string[];
+  readonly devDependencies: Readonly<Record<string, string>>;
+} = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
 
-const BUNDLED = ["commander", "diff", "get-east-asian-width", "yaml", "zod"];
+const BUNDLED = [
+  "@rgrove/parse-xml",
+  "commander",
+  "diff",
+  "fastest-levenshtein",
+  "get-east-asian-width",
+  "jsonc-parser",
+  "p-limit",
+  "picomatch",
+  "yaml",
+  "yocto-queue",
+  "zod",
+];
 
 let folder: string;
 
@@ -40,11 +55,13 @@ describe("The npm package", () => {
     expect(node(home, ["bin/pointsman", "--version"])).toEqual({ code: 0, text: `${manifest.version}\n` });
     const licences = readFileSync(join(home, "dist", "program.licenses.txt"), "utf8");
     for (const name of BUNDLED) {
-      const file = name === "get-east-asian-width" ? "license" : "LICENSE";
-      expect(licences).toContain(readFileSync(join(ROOT, "node_modules", name, file), "utf8").trim());
-      expect(readLock()[`node_modules/${name}`]?.dependencies).toBeUndefined();
+      const [file = ""] = globSync(join(ROOT, "node_modules", name, "{LICENSE,license}*"));
+      expect(licences).toContain(readFileSync(file, "utf8").trim());
+      expect(BUNDLED).toEqual(
+        expect.arrayContaining(Object.keys(readLock()[`node_modules/${name}`]?.dependencies ?? {})),
+      );
     }
-    expect(isAscii(readFileSync(join(home, "dist", "program.cjs")))).toBe(true);
+    expect(isAscii(readFileSync(join(home, "dist", "program-core.js")))).toBe(true);
   });
 
   it("lists the libraries in its bundle, with their locked versions, in CycloneDX form", () => {
@@ -53,18 +70,29 @@ describe("The npm package", () => {
       bomFormat: "CycloneDX",
       metadata: { component: { purl: `pkg:npm/pointsman@${manifest.version}` } },
       components: BUNDLED.map((name) => ({
-        purl: `pkg:npm/${name}@${readLock()[`node_modules/${name}`]?.version}`,
+        purl: `pkg:npm/${name.replace("@", "%40")}@${readLock()[`node_modules/${name}`]?.version}`,
       })),
     });
   });
 
-  it("starts even if its compiled code is truncated, or is for another Node.js", () => {
-    const home = copyProgram("uncached");
-    const cache = join(home, "dist", `program-${process.version}-${process.platform}-${process.arch}.cache`);
-    for (const spoil of [() => truncateSync(cache, 1000), () => rmSync(cache)]) {
-      spoil();
-      expect(node(home, ["bin/pointsman", "--version"])).toEqual({ code: 0, text: `${manifest.version}\n` });
-    }
+  it("has the program once, and no compiled code", () => {
+    buildPointsman();
+    const shipped = globSync(
+      manifest.files.filter((path) => path.startsWith("dist/")),
+      { cwd: ROOT },
+    );
+    expect(shipped.filter((path) => statSync(join(ROOT, path)).size > 2 ** 20)).toEqual([
+      "dist/program-core.js",
+    ]);
+  });
+
+  it("keeps its compiled code out of the temporary directory, which other users can write to", () => {
+    const temporary = mkdtempSync(join(folder, "temporary-"));
+    buildPointsman();
+    const done = spawnSync(process.execPath, [join(ROOT, "bin", "pointsman"), "--version"], {
+      env: { TMPDIR: temporary },
+    });
+    expect([done.status, readdirSync(temporary)]).toEqual([0, []]);
   });
 
   it("says how to build it if it is not built", () => {
