@@ -1,5 +1,6 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import pLimit from "p-limit";
 import { errorCode } from "#model/index.js";
 import { bootFirst } from "./boot.js";
 import { commandScript } from "./command-script.js";
@@ -159,18 +160,14 @@ async function allOf<T>(
   atOnce: number,
   work: (item: T) => Promise<void>,
 ): Promise<void> {
-  const waiting = [...items];
   const failures: unknown[] = [];
-  const worker = async (): Promise<void> => {
-    for (let item = waiting.shift(); item !== undefined && failures.length === 0; item = waiting.shift()) {
-      try {
-        await work(item);
-      } catch (error) {
-        failures.push(error);
-      }
+  await pLimit(atOnce).map(items, async (item) => {
+    try {
+      if (failures.length === 0) await work(item);
+    } catch (error) {
+      failures.push(error);
     }
-  };
-  await Promise.all(Array.from({ length: atOnce }, worker));
+  });
   if (failures.length > 0) throw failures[0];
 }
 

@@ -1,5 +1,6 @@
 import { lookup } from "node:dns/promises";
 import { availableParallelism } from "node:os";
+import pLimit from "p-limit";
 import { type CommandWords, cached, type HostId, type Result, type Unreachable } from "#model/index.js";
 import { singleQuote } from "#model/text/index.js";
 import type { HostConnection } from "../connection.js";
@@ -15,7 +16,6 @@ import { say } from "./messages.js";
 import { type OpenedAt, openAnywhere } from "./open-anywhere.js";
 import { type ProxyCommand, proxyCommandOf, readProxyCommand } from "./proxy-command.js";
 import { type SshHop, type SshOptions, sshCommandWords } from "./ssh-words.js";
-import { Turnstile } from "./turnstile.js";
 
 /** The limit on concurrent logins through one jump host. sshd starts dropping at the tenth pending login (sshd_config(5), MaxStartups). */
 const AT_ONCE_THROUGH = 8;
@@ -25,8 +25,8 @@ const AT_ONCE_THROUGH = 8;
  * failures and blocks clients with too many (sshd_config(5), PerSourcePenalties).
  */
 class Door {
-  readonly #first = new Turnstile(1);
-  readonly #others = new Turnstile(AT_ONCE_THROUGH);
+  readonly #first = pLimit(1);
+  readonly #others = pLimit(AT_ONCE_THROUGH);
   #isOpen = false;
   /** How many logins were refused. */
   #refusals = 0;
@@ -35,12 +35,12 @@ class Door {
   /** Lets a login through when it is its turn. */
   async pass(host: HostId, login: () => Promise<OpenedAt>): Promise<OpenedAt> {
     const seen = this.#refusals;
-    const tried = await this.#first.pass(async (): Promise<OpenedAt | null> => {
+    const tried = await this.#first(async (): Promise<OpenedAt | null> => {
       if (this.#isOpen) return null;
       const refusal = this.#refusals === seen ? null : this.#refusal;
       return refusal === null ? this.#tryFirst(login) : { opened: { ok: false, error: refusal(host) } };
     });
-    return tried ?? this.#others.pass(login);
+    return tried ?? this.#others(login);
   }
 
   async #tryFirst(login: () => Promise<OpenedAt>): Promise<OpenedAt> {
@@ -126,8 +126,8 @@ function prepareLogins(
   const finder = finderOf(options);
   const proxies = new Map<string, Promise<ProxyCommand>>();
   const ways = new Map<HostId, SshWay>();
-  const questions = new Turnstile(AT_ONCE);
-  const logins = new Turnstile(AT_ONCE);
+  const questions = pLimit(AT_ONCE);
+  const logins = pLimit(AT_ONCE);
   const doors = new Map<string, Door>();
   const memory: LoginMemory = { withoutPort: new Set(), lastMs: new Map(), jumps: new Map() };
 
@@ -138,7 +138,7 @@ function prepareLogins(
     if (destination === null) return say.noDestination(host);
     if (!DESTINATION.test(destination)) return say.noDestinationWord(host, destination);
     // Queued separately from logins, which would otherwise wait for these short queries.
-    return questions.pass(async () => findWay(finder, host, await trusted(options, host, destination)));
+    return questions(async () => findWay(finder, host, await trusted(options, host, destination)));
   };
 
   const open = async (host: HostId): Promise<Opened<HostConnection>> => {
@@ -149,7 +149,7 @@ function prepareLogins(
     );
     const all = { ...way, addresses: [...way.addresses, ...others] };
     const login = (): Promise<OpenedAt> =>
-      logins.pass(() => openAnywhere({ way: all, ssh, prefix, host, memory }));
+      logins(() => openAnywhere({ way: all, ssh, prefix, host, memory }));
     const { opened, address } = await (doorOf(doors, way)?.pass(host, login) ?? login());
     const isPinned = address !== undefined;
     if (isPinned) ways.set(host, { ...all, addresses: putFirst(address, all.addresses) });
@@ -173,7 +173,7 @@ function prepareLogins(
     const way = { ...own, before: hopsOf(jump, memory).map((hop) => ({ ...hop, others: [] })), addresses };
     // Another machine may answer on a detour, so only a known key will do.
     const strict = { ...ssh, acceptsNewHostKeys: false };
-    const { opened } = await logins.pass(() => openAnywhere({ way, ssh: strict, prefix, host, memory }));
+    const { opened } = await logins(() => openAnywhere({ way, ssh: strict, prefix, host, memory }));
     return opened.ok ? opened.value : null;
   };
 
