@@ -1,3 +1,5 @@
+import { distance } from "fastest-levenshtein";
+
 /** The number of edits that counts as a typo, relative to the length of the name. */
 const MAX_EDITS = 0.4;
 const MAX_SHOWN = 3;
@@ -30,19 +32,5 @@ function shortName(name: string): string {
 function closeness(desired: string, name: string): number {
   if (desired.length >= 2 && name.includes(desired)) return 1;
   if (Math.abs(desired.length - name.length) > name.length * MAX_EDITS + 1) return Number.POSITIVE_INFINITY;
-  return editDistance(desired, name);
-}
-
-/** Levenshtein's distance, one row at a time. */
-function editDistance(a: string, b: string): number {
-  let row = Array.from({ length: b.length + 1 }, (_, index) => index);
-  for (let i = 1; i <= a.length; i++) {
-    const next = [i];
-    for (let j = 1; j <= b.length; j++) {
-      const replaced = (row[j - 1] ?? 0) + (a[i - 1] === b[j - 1] ? 0 : 1);
-      next.push(Math.min((row[j] ?? 0) + 1, (next[j - 1] ?? 0) + 1, replaced));
-    }
-    row = next;
-  }
-  return row[b.length] ?? Number.POSITIVE_INFINITY;
+  return distance(desired, name);
 }
