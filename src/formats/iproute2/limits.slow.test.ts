@@ -135,9 +135,7 @@ it("Too many neighbours are refused.", () => {
 });
 
 it("Endlessly nested brackets are an error with a location.", () => {
-  expect(errorsOf(read("route.json", "[".repeat(1_000_000)))).toMatchObject([
-    { source: { column: 200_001 } },
-  ]);
+  expect(errorsOf(read("route.json", "[".repeat(1_000_000)))).toMatchObject([{ source: { column: 501 } }]);
 });
 
 it("A list may have more than 64 Mi characters, and firewall rules may not.", () => {

@@ -169,7 +169,10 @@ export function sourceOfPath(path: string, text: string, where: readonly Propert
 
 /** The scan costs as much as parsing, so only a text that may hold such a key is scanned; `\u005f` is how JSON may also write `_`. */
 function findUnreadableKey(text: string): number | null {
-  return /__proto__|\\u005f/i.test(text) ? scanJson(text, []).unreadableAt : null;
+  if (!/__proto__|\\u005f/i.test(text)) return null;
+  const { unreadableAt, errorAt } = scanJson(text, []);
+  // The key may lie behind a value that is too deep to scan.
+  return unreadableAt ?? errorAt;
 }
 
 /** ECMA-48, SGR: `ip` colours its output on a terminal. */

@@ -1,10 +1,10 @@
+import { buildPositions, type Positions } from "#formats/reading/index.js";
 import { err, type Issue, ok, type Result } from "#model/index.js";
 import type { Expression } from "./ast.js";
 import { tokenize } from "./lexer.js";
 import { say } from "./messages.js";
 import { parseExpression } from "./parse-expression.js";
 import { failHere, type ParserState, peek } from "./parser-state.js";
-import { buildPositions, type Positions } from "./positions.js";
 
 /** One parsed file. */
 interface NixFile {

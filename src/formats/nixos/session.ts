@@ -1,6 +1,6 @@
+import type { Positions } from "#formats/reading/index.js";
 import type { Issue } from "#model/index.js";
 import type { Expression } from "./ast.js";
-import type { Positions } from "./positions.js";
 import type { Entry, UnknownValue, Value } from "./value.js";
 import { unknown } from "./value.js";
 

@@ -30,6 +30,7 @@ export { isPattern, matchesGlob } from "./glob.js";
 export { cutIssues, MAX_ISSUES, printable, startOf } from "./issues.js";
 export { matchPorts, type PortMatch } from "./match-ports.js";
 export { isPlaceholderText, isTooLarge, openInput } from "./other-input.js";
+export { buildPositions, type Positions } from "./positions.js";
 export { type KeptReading, readOnce, recallReading } from "./remembered-reads.js";
 export { findMergeConflict, findSavedError, watchSavedFiles, withoutMark } from "./saved-text.js";
 export {
