@@ -1,4 +1,6 @@
+import * as xml from "@rgrove/parse-xml";
 import { type RuleFile, sayOfRules } from "#formats/netfilter/index.js";
+import { buildPositions, type Positions } from "#formats/reading/index.js";
 import { maskSecrets } from "#formats/secrets/index.js";
 import { err, type Issue, ok, type Result, type Source } from "#model/index.js";
 
@@ -15,73 +17,56 @@ export interface XmlElement {
   readonly end: number;
 }
 
-interface OpenElement extends XmlElement {
-  readonly children: XmlElement[];
-  text: string;
-  end: number;
-}
+/** firewalld's deepest element is on the fourth level. The parser recurses, and throws a `RangeError` after some thousand. */
+const MAX_DEPTH = 100;
 
-const TOKEN =
-  /<!--.*?-->|<\?.*?\?>|<!\[CDATA\[.*?\]\]>|<\/(?<closed>[\w-]+)\s*>|<(?<opened>[\w-]+)(?<attributes>(?:\s+[\w:-]+\s*=\s*(?:"[^"<]*"|'[^'<]*'))*)\s*(?<empty>\/)?>|(?<words>[^<]+)/sy;
-const ATTRIBUTE = /([\w:-]+)\s*=\s*(?:"([^"]*)"|'([^']*)')/g;
-
-const NO_ATTRIBUTES: ReadonlyMap<string, string> = new Map();
-
-/** Reads the root element of a file. Entities stay as they are written: no name, address or port contains one. */
+/** Reads the root element of a file. */
 export function parseXml({ file, text }: RuleFile): Result<XmlElement, Issue> {
-  const parser: XmlParser = { root: undefined, open: [] };
-  let [start, line] = [0, 1];
-  while (start < text.length) {
-    TOKEN.lastIndex = start;
-    const found = TOKEN.exec(text);
-    const source = { file, line, column: 1 };
-    if (found === null || !take(parser, found, source))
-      return err(sayOfRules.unread(source, "well-formed XML", quoteLine(file, text, line)));
-    if (found[0].includes("\n")) line += found[0].split("\n").length - 1;
-    start += found[0].length;
+  const positions = buildPositions(file, text);
+  try {
+    // The parser takes quadratic time to remove carriage returns.
+    const { root, children } = xml.parseXml(text.replaceAll("\r", " "), {
+      includeOffsets: true,
+      preserveDocumentType: true,
+    });
+    // Its declarations may give attributes a default, which firewalld applies and the parser does not.
+    const type = children.find((node) => node instanceof xml.XmlDocumentType);
+    if (root !== null && !type?.internalSubset) return ok(convert(root, text, positions, 1));
+    return err(describeFault(text, positions, type?.start ?? 0));
+  } catch (error) {
+    if (error instanceof RangeError)
+      return err(sayOfRules.unread(positions.sourceAt(0), `at most ${MAX_DEPTH} levels of XML`, "more"));
+    if (!(error instanceof xml.XmlError)) throw error;
+    // `pos` counts code points.
+    return err(describeFault(text, positions, [...text].slice(0, error.pos).join("").length));
   }
-  const unclosed = parser.open.at(-1);
-  if (parser.root !== undefined && unclosed === undefined) return ok(parser.root);
-  const expected = unclosed === undefined ? "an XML element" : `\`</${unclosed.name}>\``;
-  return err(sayOfRules.cutOff({ file, line, column: 1 }, expected));
 }
 
-function quoteLine(file: string, text: string, line: number): string {
-  const rest = maskSecrets(file, text)
+function convert(element: xml.XmlElement, text: string, positions: Positions, depth: number): XmlElement {
+  if (depth > MAX_DEPTH) throw new RangeError();
+  const { name, attributes, children, start, end } = element;
+  return {
+    name,
+    attributes: new Map(Object.entries(attributes)),
+    children: children
+      .filter((node) => node instanceof xml.XmlElement)
+      .map((child) => convert(child, text, positions, depth + 1)),
+    text: children.map((node) => (node instanceof xml.XmlText ? node.text : "")).join(""),
+    source: { ...positions.sourceAt(start), column: 1 },
+    start,
+    // In a text with a surrogate pair, the parser calls the last offset infinite.
+    end: Math.min(end, text.length),
+  };
+}
+
+function describeFault(text: string, { file, sourceAt }: Positions, offset: number): Issue {
+  if (text.slice(offset).trim() === "")
+    return sayOfRules.cutOff(sourceAt(text.length), "a complete XML element");
+  const source = sourceAt(offset);
+  const lines = maskSecrets(file, text)
     .split("\n")
-    .slice(line - 1);
-  return rest.find((each) => each.trim() !== "") ?? "";
-}
-
-interface XmlParser {
-  root: XmlElement | undefined;
-  /** The outermost first. */
-  readonly open: OpenElement[];
-}
-
-/** Whether the token may be where it is. */
-function take(parser: XmlParser, token: RegExpExecArray, source: Source): boolean {
-  const { closed, opened, attributes = "", empty, words = "" } = token.groups ?? {};
-  const [start, end] = [token.index, token.index + token[0].length];
-  const parent = parser.open.at(-1);
-  if (parent !== undefined) {
-    parent.text += words;
-    parent.end = end;
-  }
-  if (closed !== undefined) return parser.open.pop()?.name === closed;
-  if (opened === undefined) return parent !== undefined || words.trim() === "";
-  const own = attributes === "" ? NO_ATTRIBUTES : parseAttributes(attributes);
-  const whole: OpenElement = { name: opened, attributes: own, source, start, end, children: [], text: "" };
-  if (empty === undefined) parser.open.push(whole);
-  parent?.children.push(whole);
-  parser.root ??= whole;
-  return parent !== undefined || parser.root === whole;
-}
-
-function parseAttributes(text: string): ReadonlyMap<string, string> {
-  return new Map(
-    [...text.matchAll(ATTRIBUTE)].map(([, name = "", one, other]) => [name, one ?? other ?? ""]),
-  );
+    .slice(source.line - 1);
+  return sayOfRules.unread(source, "well-formed XML", lines.find((line) => line.trim() !== "") ?? "");
 }
 
 /** The value of an attribute; empty if it is missing. */
