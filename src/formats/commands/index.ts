@@ -2,7 +2,7 @@
  * Command lines that appear in several config formats: `ip` arguments, k3s flags and firewall tools.
  *
  * For: readers that find such a command in a script, a unit or an option.
- * Not for: splitting a shell line into words, or command output (`iproute2`).
+ * Not for: splitting a shell line into words (`shell`), or command output (`iproute2`).
  * Law: a word that is not understood is reported, never skipped.
  */
 

@@ -1,6 +1,9 @@
+import { buildPositions } from "#formats/reading/index.js";
+import { type CommandWord, type Redirection, splitCommands } from "#formats/shell/index.js";
+
 /** One simple command of a shell script. */
 export interface ScriptCommand {
-  /** Unquoted; variables are not expanded. */
+  /** Unquoted; variables are not expanded. Redirections come last, without those that only discard or join output. */
   readonly words: readonly string[];
   /** From 0. */
   readonly line: number;
@@ -9,31 +12,32 @@ export interface ScriptCommand {
   readonly after: string;
 }
 
-const TOKEN =
-  /[ \t\r]+|\\\r?\n|#.*|[\d&]?>>?[ \t]*(?:&\d|\/dev\/null)|(&&|\|\||[;\n|&()])|([<>]+|(?:'[^']*'|"[^"]*"|`[^`]*`|\$\([^()]*\)|\\.|[^\s;&|<>()'"`\\]){1,4096})/y;
-
 /** Splits an sh(1) script at its operators; null if a quote is not closed. */
 export function splitScript(text: string): readonly ScriptCommand[] | null {
-  const commands: ScriptCommand[] = [];
-  const script = `${text}\n`;
-  let open = { words: [] as string[], line: 0, before: ";" };
-  for (let at = 0, line = 0; at < script.length;) {
-    TOKEN.lastIndex = at;
-    const [whole, operator, word] = TOKEN.exec(script) ?? [];
-    if (whole === undefined) return null;
-    if (open.words.length === 0) open.line = line;
-    if (word !== undefined) open.words.push(unquote(word));
-    if (operator !== undefined && open.words.length > 0) {
-      const after = operator.replace("\n", ";");
-      commands.push({ ...open, after });
-      open = { words: [], line, before: after };
-    }
-    at += whole.length;
-    if (whole.includes("\n")) line += whole.split("\n").length - 1;
+  const { commands, faultAt } = splitCommands(`${text}\n`);
+  if (faultAt !== null) return null;
+  const { sourceAt } = buildPositions("", text);
+  const found: ScriptCommand[] = [];
+  for (const { words, redirections, after } of commands) {
+    const kept = redirections.filter((each) => !isSilencing(each));
+    if (words.length + kept.length === 0) continue;
+    found.push({
+      words: [
+        ...words.map(unquote),
+        ...kept.flatMap(({ operator, word }) => [operator.replace(/^[\d&]/, ""), unquote(word)]),
+      ],
+      line: sourceAt((words[0] ?? kept[0]?.word)?.span[0] ?? 0).line - 1,
+      before: found.at(-1)?.after ?? ";",
+      after: after.replace(/^\n?$/, ";"),
+    });
   }
-  return open.words.length === 0 ? commands : null;
+  return found;
 }
 
-function unquote(word: string): string {
-  return /['"\\]/.test(word) ? word.replace(/'([^']*)'|"([^"]*)"|\\(.)/g, "$1$2$3") : word;
+function isSilencing({ operator, word }: Redirection): boolean {
+  return />&\d/.test(operator) || (operator.endsWith(">") && word?.text === "/dev/null");
+}
+
+function unquote(word: CommandWord | null): string {
+  return word?.parts.map(({ value }) => value).join("") ?? "";
 }

@@ -1,9 +1,9 @@
 import { wordSet } from "#formats/reading/index.js";
+import { type Command, type CommandWord, splitCommands } from "#formats/shell/index.js";
 import { findKnown } from "./by-form.js";
 import { findInComment } from "./in-comments.js";
 import { isPlain } from "./names.js";
 import { findWithin, type Span, without } from "./spans.js";
-import { type Command, type CommandWord, splitCommands } from "./split-commands.js";
 
 /**
  * Programs whose arguments a reader inspects, or that take secrets only as named arguments. Add a program here when a reader starts to
@@ -38,7 +38,8 @@ const MAX_DEPTH = 4;
  */
 export function findInCommands(text: string, depth = 0): readonly Span[] {
   if (depth > MAX_DEPTH) return [[0, text.length]];
-  const { commands, syntax, substitutions, comments, hereDocuments, hereStrings } = splitCommands(text);
+  const { commands: all, syntax, substitutions, comments, hereDocuments, hereStrings } = splitCommands(text);
+  const commands = all.filter(({ words }) => words.length > 0);
   const deeper = (span: Span): readonly Span[] =>
     findWithin(text, span, (inner) => findInCommands(inner, depth + 1));
   const scripts = commands.flatMap(({ words }) => findScript(text, words));
@@ -118,11 +119,12 @@ function nameOf(word: CommandWord | undefined): string {
 }
 
 /** The output of `echo` is understood only if its destination is. */
-function isUnderstood({ words, target, isPiped }: Command, next: Command | undefined): boolean {
+function isUnderstood({ words, redirections, after }: Command, next: Command | undefined): boolean {
   const name = nameOf(words[findProgram(words)]);
   if (name === "ip") return !words.some(({ text }) => IP_WITH_KEYS.has(text));
   if (name !== "echo" && name !== "printf") return isKnownProgram(name);
-  const reader = isPiped && next !== undefined ? nameOf(next.words[findProgram(next.words)]) : "";
+  const target = redirections.findLast(({ operator }) => /^1?>+$/.test(operator))?.word?.text ?? "";
+  const reader = after === "|" && next !== undefined ? nameOf(next.words[findProgram(next.words)]) : "";
   const file = reader === "tee" ? (next?.words.at(-1)?.text ?? "") : target;
   return (
     /^\/(?:proc|sys|etc\/iproute2)\//.test(file) ||

@@ -1,4 +1,5 @@
 import { wordSet } from "#formats/reading/index.js";
+import { type Command, type CommandWord, splitCommands } from "#formats/shell/index.js";
 import { findByLook } from "./by-look.js";
 import { findInArguments, isOtherValue } from "./in-arguments.js";
 import { findInCommands, isKnownProgram, splitProgram } from "./in-commands.js";
@@ -6,7 +7,6 @@ import { findInComment } from "./in-comments.js";
 import { findAfterKeywords, findInDirectives } from "./in-directives.js";
 import { findInProse } from "./in-prose.js";
 import { findGroups, findWithin, type Span, without } from "./spans.js";
-import { type Command, type CommandWord, splitCommands } from "./split-commands.js";
 
 /** A wrong guess costs a reader one word. So guesses are masked, but refuse no command and make no file private. */
 export type Certainty = "certain" | "guessed";
@@ -32,7 +32,8 @@ const MAX_DEPTH = 4;
  */
 export function findInScript(text: string, certainty: Certainty, depth = 0): readonly Span[] {
   if (depth > MAX_DEPTH) return [[0, text.length]];
-  const { commands, comments, substitutions, hereDocuments, hereStrings } = splitCommands(text);
+  const { commands: all, comments, substitutions, hereDocuments, hereStrings } = splitCommands(text);
+  const commands = all.filter(({ words }) => words.length > 0);
   const deeper = (span: Span): readonly Span[] =>
     findWithin(text, span, (inner) => findInScript(inner, certainty, depth + 1));
   const ofInput = (span: Span, reader: string): readonly Span[] => {
