@@ -1,27 +1,26 @@
-import { isAscii } from "node:buffer";
-import { UTF_16_MARK } from "#model/index.js";
+import { findUndecodedUtf16 } from "#formats/reading/index.js";
+import { err, type Failure, ok, type Result, UTF_16_MARK } from "#model/index.js";
+import { say } from "./messages.js";
 
-/** The text of a file as a shell or an editor has saved it: UTF-8, or UTF-16 in either order of bytes. A byte-order mark stays as U+FEFF. */
-export function decodeText(bytes: Buffer): string {
-  const encoding = findUtf16(bytes);
-  return encoding === null ? decodeUtf8(bytes) : new TextDecoder(encoding, { ignoreBOM: true }).decode(bytes);
+const ENCODINGS: Readonly<Record<string, string>> = { fffe: "utf-16le", feff: "utf-16be" };
+
+/** The text of a file as a shell or an editor has saved it: UTF-8, or UTF-16 with a byte-order mark. A mark stays as U+FEFF. */
+export function decodeText(bytes: Buffer, path: string): Result<string, Failure> {
+  const text = decode(bytes);
+  const encoding = findUndecodedUtf16(text);
+  return encoding === null ? ok(text) : err(say.unmarkedUtf16(path, encoding));
 }
 
-/** The text of a host's file. No platform takes UTF-16 without a byte-order mark, so that stays as it is. */
+/** The text of a host's file. Its reader reports an encoding that the host's tool does not take. */
 export function decodeHostFile(bytes: Buffer): string {
-  const hasMark = /^(?:\xff\xfe|\xfe\xff)/.test(bytes.toString("latin1", 0, 2));
-  return hasMark ? UTF_16_MARK + decodeText(bytes).slice(1) : decodeUtf8(bytes);
+  return encodingOf(bytes) === "utf-8" ? decode(bytes) : UTF_16_MARK + decode(bytes).slice(1);
 }
 
-/** Invalid UTF-8 bytes become U+FFFD. */
-function decodeUtf8(bytes: Buffer): string {
-  // Firewall rules are megabytes of ASCII, which needs no decoding.
-  return bytes.toString(isAscii(bytes) ? "latin1" : "utf8");
+/** Invalid bytes become U+FFFD. */
+function decode(bytes: Buffer): string {
+  return new TextDecoder(encodingOf(bytes), { ignoreBOM: true }).decode(bytes);
 }
 
-/** Detects UTF-16 by its byte-order mark, or by the zero bytes of its first characters; YAML 1.2, 5.2. */
-function findUtf16(bytes: Buffer): "utf-16le" | "utf-16be" | null {
-  const start = bytes.toString("latin1", 0, 4);
-  if (/^(?:\xff\xfe|[^\0]\0[^\0]\0)/.test(start)) return "utf-16le";
-  return /^(?:\xfe\xff|\0[^\0]\0[^\0])/.test(start) ? "utf-16be" : null;
+function encodingOf(bytes: Buffer): string {
+  return ENCODINGS[bytes.toString("hex", 0, 2)] ?? "utf-8";
 }

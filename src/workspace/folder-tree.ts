@@ -15,6 +15,7 @@ import {
   errorCode,
   type Failure,
   InputError,
+  need,
   ok,
   type Result,
   tryRead,
@@ -97,7 +98,7 @@ export function readNamedFile(
   maxBytes = MAX_CONFIGURATION_BYTES,
 ): Result<string, Failure> {
   const bytes = readNamedBytes(path, wanted, maxBytes);
-  return bytes.ok ? ok(decodeText(bytes.value)) : bytes;
+  return bytes.ok ? decodeText(bytes.value, path) : bytes;
 }
 
 /** The same, as raw bytes. */
@@ -153,9 +154,9 @@ function readMissing({ root }: Folder, file: string): null {
 
 function readWhole(path: string, size: number, folder: Folder): string {
   const maxBytes = folder.maxBytes ?? MAX_CONFIGURATION_BYTES;
-  const decode = folder.takesUtf16 === true ? decodeText : decodeHostFile;
   if (size > maxBytes) throw new InputError(say.tooLarge(path, size, maxBytes));
-  return decode(readFileSync(path));
+  const bytes = readFileSync(path);
+  return folder.takesUtf16 === true ? need(decodeText(bytes, path)) : decodeHostFile(bytes);
 }
 
 /** Readers expect each listed path to start with the directory as they spelt it. */

@@ -97,6 +97,11 @@ export const say = {
     where: path,
     hint: "Send it to standard input, and pass `-`.",
   })),
+  unmarkedUtf16: fails("unreadable", (path: string, encoding: string) => ({
+    message: "The file is encoded in UTF-16 without a byte-order mark, and was not read.",
+    where: path,
+    hint: `Save it as UTF-8, or convert it with \`iconv -f ${encoding} -t UTF-8\`.`,
+  })),
   pasteIsNoText: fails("unreadable", (path: string) => ({
     message: "The input is binary, not text.",
     where: path,

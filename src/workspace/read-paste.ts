@@ -42,7 +42,9 @@ export function isSnapshotFolder(path: string): boolean {
 
 /** UTF-8, or UTF-16 as PowerShell's `>` writes it. */
 export function decodePaste(bytes: Uint8Array, file: string): Result<string, Failure> {
-  const text = withoutMark(decodeText(Buffer.from(bytes)));
+  const decoded = decodeText(Buffer.from(bytes), file);
+  if (!decoded.ok) return decoded;
+  const text = withoutMark(decoded.value);
   return text.slice(0, 1024).includes("\0") ? err(say.pasteIsNoText(file)) : ok(text);
 }
 

@@ -10,6 +10,7 @@ import { loadFleet } from "./load-fleet.js";
 import { loadPlan } from "./load-plan.js";
 import { loadSnapshot } from "./load-snapshot.js";
 import { openWholeNetwork } from "./open-network.js";
+import { decodePaste } from "./read-paste.js";
 
 const crlf = (text: string): string => text.replaceAll("\n", "\r\n");
 const UTF_16 = {
@@ -18,7 +19,8 @@ const UTF_16 = {
   "UTF-16LE": (text: string) => Buffer.from(text, "utf16le"),
 };
 const WAYS = Object.entries({
-  ...UTF_16,
+  "UTF-16": UTF_16["UTF-16"],
+  "UTF-16 with the high byte first": (text: string) => UTF_16["UTF-16"](text).swap16(),
   "UTF-8 with a mark and CRLF": (text: string) => `\ufeff${crlf(text)}`,
 });
 
@@ -80,6 +82,20 @@ describe.each(WAYS)("Saved as %s", (_, save) => {
     );
     const text = file === null ? "" : [...renderPlanFile(file)].join("");
     expect(need(loadPlan(join(saveFiles({ p: save(text) }), "p"))).isIntact).toBe(true);
+  });
+});
+
+describe.each(["UTF-16BE", "UTF-16LE"] as const)("Saved as %s without a byte-order mark", (name) => {
+  const save = UTF_16[name];
+  const folder = (): string => saveFiles({ f: save(FLEET), ...savedAs(SNAPSHOT, save) });
+
+  it.each([
+    ["a fleet file", () => loadFleet(join(folder(), "f"))],
+    ["a plan file", () => loadPlan(join(folder(), "f"))],
+    ["a snapshot", () => loadSnapshot(folder())],
+    ["a paste", () => decodePaste(save(FLEET), "-")],
+  ])("%s is an error that says how to convert it", (_, load) => {
+    expect(load()).toMatchObject({ error: { hint: expect.stringContaining(`iconv -f ${name} -t`) } });
   });
 });
 

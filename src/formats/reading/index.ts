@@ -32,7 +32,13 @@ export { matchPorts, type PortMatch } from "./match-ports.js";
 export { isPlaceholderText, isTooLarge, openInput } from "./other-input.js";
 export { buildPositions, type Positions } from "./positions.js";
 export { type KeptReading, readOnce, recallReading } from "./remembered-reads.js";
-export { findMergeConflict, findSavedError, watchSavedFiles, withoutMark } from "./saved-text.js";
+export {
+  findMergeConflict,
+  findSavedError,
+  findUndecodedUtf16,
+  watchSavedFiles,
+  withoutMark,
+} from "./saved-text.js";
 export {
   effectTable,
   type FileStatement,

@@ -84,9 +84,13 @@ function lineAt(text: string, at: number, file: string): Source {
 }
 
 function findUtf16(text: string, file: string): Issue | null {
-  if (isFromUtf16(text)) return say.utf16(startOf(file), "UTF-16");
-  const found = UTF_16.find(([start]) => start.test(text));
-  return found === undefined ? null : say.utf16(startOf(file), found[1]);
+  const encoding = isFromUtf16(text) ? "UTF-16" : findUndecodedUtf16(text);
+  return encoding === null ? null : say.utf16(startOf(file), encoding);
+}
+
+/** If a text is UTF-16 that was read as UTF-8, its encoding as iconv(1) names it. Only messages depend on this. */
+export function findUndecodedUtf16(text: string): string | null {
+  return UTF_16.find(([start]) => start.test(text))?.[1] ?? null;
 }
 
 /** The error for the first conflict markers that git or diff3 left in a text, or null. */
