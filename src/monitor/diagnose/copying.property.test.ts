@@ -9,7 +9,7 @@ const diagnose = (lines: readonly string[]): Diagnosis =>
   diagnosePaste([{ file: "-", text: lines.join("\n"), host: null }]);
 
 /** Both readings of each fixture, as a terminal shows them. */
-const PASTES = ["faults", "variants", "healthy"]
+const PASTES = ["faults", "variants", "lookalikes", "healthy"]
   .flatMap((name) =>
     readFileSync(new URL(`fixtures/${name}.txt`, import.meta.url), "utf8")
       .split(/^=== .*\n/m)

@@ -7,7 +7,7 @@ import { RULES } from "./rules/all.js";
 const read = (path: string): string => readFileSync(new URL(path, import.meta.url), "utf8");
 const diagnose = (text: string): Diagnosis => diagnosePaste([{ file: "-", text, host: null }]);
 
-const CASES = ["faults", "variants"]
+const CASES = ["faults", "variants", "lookalikes"]
   .flatMap((name) => read(`fixtures/${name}.txt`).split(/^=== /m).slice(1))
   .map((text) => {
     const [head = "", ...lines] = text.split("\n");

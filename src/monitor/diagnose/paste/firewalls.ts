@@ -1,6 +1,11 @@
 import type { Line, Piece } from "./pieces.js";
 
 const PROGRAM = /firewalld|firewall-cmd|\bufw\b/i;
+/** The lines of `ufw status`, which does not print its own name. */
+export const UFW_STATUS = /^Status: active$|^\S.* ALLOW (?:IN )?(?:Anywhere|[\d.]{7})/;
+/** `systemctl status` has the words `Active` and `enabled` for a stopped unit too. */
+const STOPPED =
+  /\b(?:inactive|stopped|not running)\b|^Loaded: |^Active: (?!active)|(?:firewalld|ufw)\W+(?:is )?disabled/i;
 const RUNS = /(?<!in|not )\b(?:active|running|enabled|is on)\b|^(?:ports|services|interfaces):|\bALLOW\b/i;
 const REFUSES =
   /^(?::INPUT|-P INPUT) DROP|-A INPUT -j (?:DROP|REJECT)|Chain INPUT \(policy DROP|hook input .*policy drop|nixos-fw-(?:log-)?refuse|icmp-host-prohibited|reject with icmpx? (?:type )?admin-prohibited|firewall\.enable = true/;
@@ -8,9 +13,9 @@ const REFUSES =
 /** The lines showing that a host has a default-deny firewall. */
 export function parseFirewalls({ command, lines }: Piece): readonly Line[] {
   const isAsked = PROGRAM.test(command);
-  return lines.filter(
-    ({ text }) => ((isAsked || PROGRAM.test(text)) && RUNS.test(text)) || REFUSES.test(text),
-  );
+  const runs = (text: string): boolean =>
+    (isAsked || PROGRAM.test(text)) && RUNS.test(text) && !STOPPED.test(text);
+  return lines.filter(({ text }) => runs(text) || UFW_STATUS.test(text) || REFUSES.test(text));
 }
 
 /** A packet that a firewall refused and logged. */

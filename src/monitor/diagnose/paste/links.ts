@@ -94,7 +94,8 @@ const KINDS: Readonly<Partial<Record<LinkRole, string>>> = {
 
 /** What a link is for, by the name that its software gives it; `wire` leads to other hosts. */
 export function kindOfLink(name: string): string {
-  if (name === "lo" || name.startsWith("dummy")) return "local";
+  // `route -n` has `*` for a route that discards packets.
+  if (name === "lo" || name === "*" || name.startsWith("dummy")) return "local";
   if (name.startsWith("vxlan")) return "tunnel";
   // Cilium's gateway encapsulates nothing.
   if (name === "cilium_host") return "pods";

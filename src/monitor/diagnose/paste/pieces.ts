@@ -93,11 +93,18 @@ function parseBlock(file: string, { label = UNNAMED, command: typed, rows }: Pas
 }
 
 /** Whether a line may be the operator's prose: a statement, or a short note under a prompt that is not a log. */
-export function isInWords({ program, piece }: Line): boolean {
-  return (
-    piece.isTold ||
-    (piece.lines.length <= 3 && !/journalctl|dmesg|sysctl/.test(piece.command) && program === null)
-  );
+export function isInWords(line: Line): boolean {
+  const { isTold, lines, command } = line.piece;
+  return isTold || (lines.length <= 3 && !/journalctl|dmesg|sysctl/.test(command) && !isLogLine(line));
+}
+
+/** The forms of logrus, klog, zap and CoreDNS. */
+const LOG_LINE =
+  /\blevel"?[=:]"?[a-z]|\b[IWEF]\d{4} [\d:.]{8}|\b(?:INFO|WARN|ERRO|FATA)\[|\[(?:INFO|WARNING|ERROR)\]/;
+
+/** Whether a program has logged a line, even if it was pasted alone. */
+export function isLogLine({ program, text }: Line): boolean {
+  return program !== null || LOG_LINE.test(text);
 }
 
 /** Whether a line is the operator's prose with no prompt above it, and so belongs to no host. */

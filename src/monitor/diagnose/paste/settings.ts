@@ -39,7 +39,7 @@ export interface RangeFact {
 
 const USES = {
   services: /(?:service|svc)s?[-_ ]?(?:(?:cluster[-_ ]?)?ip[-_ ]?)?(?:cidr|range|subnet|network)/,
-  pods: /(?:pods?|cluster)[-_ ]?(?:network[-_ ]?|ip |pool[-_ ]?ipv4[-_ ]?)?(?:cidr|range|subnet)|pod network|flannel_network|"network"|ipv4pool_cidr|ippool|ipalloc[-_]range|native-?routing-?cidr|(?:calico|cilium|flannel|weave)\W(?:\w+\W){0,3}(?:pool|cidr|range)/,
+  pods: /(?:pods?|cluster)[-_ ]?(?:network[-_ ]?|ip |pool[-_ ]?ipv4[-_ ]?)?(?:cidr|range|subnet)|pod network|flannel_network|"network"|ipv4pool_cidr|ippool|ipalloc[-_]range|(?:calico|cilium|flannel|weave)\W(?:\w+\W){0,3}(?:pool|cidr|range)/,
   docker:
     /\bbip\b|fixed-cidr|address-pools?|docker0|(?:docker|compose|bridge) (?:\w+ )?(?:network|subnet|range)/,
   site: /\b(?:lan|vpn|vpc|corporate|company|office|vnet|wi-?fi|campus|intranet|host-only|(?:host|node|home|local|physical|management|external|internal|my|our)s?'? (?:network|subnet)|(?:(?:host|worker|master|server|instance|VM)s?'?[-_ ]|machines?[-_ ]?)(?:ip )?(?:cidr|range|subnet|network)s?|(?<!(?:pod|container).{0,30})(?:node|host|worker|machine|server|VM)s(?:'? (?:IPs|addresses|(?:have|use)(?!.*(?:pod|container|docker|cni)))| (?:(?!pod|container|docker)\w+ ){0,3}(?:in|on)))\b/,

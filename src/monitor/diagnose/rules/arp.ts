@@ -179,7 +179,8 @@ export const arpAnsweredByAll: PasteRule = (evidence) => {
     ...logged(evidence, /strict.?ARP\W+(?:is )?(?:false|off|not)/i),
     ...linesOf(settingsOf(evidence, /all\.arp_ignore$/, /^0$/)),
   ];
-  const ipvs = said(evidence, /ipvs/i);
+  // kube-proxy's file has the section `ipvs:` in every mode.
+  const ipvs = said(evidence, /ipvs(?!:$)/i);
   const dummies = new Set(
     evidence.addresses.filter(({ link }) => kindOfLink(link) === "local").map(({ cidr }) => cidr.address),
   );

@@ -5,7 +5,12 @@ import { by, captured, conflicts, gathered, given, type PasteRule, type Suspicio
 
 /** A bridge learns one MAC address on two ports alternately. */
 export const layer2Loop: PasteRule = (evidence) => {
-  const reflected = logged(evidence, /with own address as source|is flapping between|MAC.?(?:FLAP|move)/i);
+  // A pod's port is in hairpin mode, and sends frames back on purpose.
+  const reflected = logged(
+    evidence,
+    /with own address as source|is flapping between|MAC.?(?:FLAP|move)/i,
+    /^(?!.*packet on veth)/,
+  );
   const ports = gathered(
     reflected,
     (text) => text.match(/(?<=packet on |(?:between|and) port |moved from |moved from \S+ to )\S+/g) ?? [],
@@ -13,7 +18,7 @@ export const layer2Loop: PasteRule = (evidence) => {
   return [
     ...given(reflected, () => ({
       basis: "fault",
-      summary: `Frames${naming(" from", gathered(reflected, macsIn))} come back to the bridge${naming("", captured(reflected, /([\w.-]+): received packet/))} that sent them${naming(", on", ports)}. There is a loop or a misconfigured bond outside the host.`,
+      summary: `Frames${naming(" from", gathered(reflected, macsIn))} come back to the bridge${naming("", captured(reflected, /([\w.-]+): received packet/))} that sent them${naming(", on", ports)}. There is a loop, a misconfigured bond, a device that reflects frames, or a second device with that MAC address.`,
       lines: reflected,
       values: { MAC: gathered(reflected, macsIn)[0], UPLINK: captured(reflected, /packet on (\S+)/)[0] },
       runOn: reflected.slice(0, 1).map(({ piece }) => piece.host),

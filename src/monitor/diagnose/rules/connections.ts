@@ -1,5 +1,5 @@
 import { described, logged, said, settingsOf } from "../paste/evidence.js";
-import type { Line } from "../paste/pieces.js";
+import { isLogLine, type Line } from "../paste/pieces.js";
 import { addressesIn } from "../paste/words.js";
 import { aside, named, naming } from "./naming.js";
 import {
@@ -45,11 +45,14 @@ export const asymmetricInvalid: PasteRule = (evidence) => {
   const counted = rules.filter(({ text }) =>
     /^(?:\d+ )?[1-9]\d*[KMG]? \d+[KMG]? DROP|^\[[1-9]|packets [1-9]|IN=/.test(text),
   );
-  const complaints = logged(evidence, /nf_ct_(?:proto_6|tcp):|STATE_INVALID_DROP/).concat(
-    linesOf(evidence.drops.filter(({ line, onward }) => onward !== "" && / ACK SYN /.test(line.text))),
+  // A late or repeated packet is invalid too.
+  const complaints = logged(evidence, /nf_ct_(?:proto_6|tcp):|STATE_INVALID_DROP/);
+  const refused = linesOf(
+    evidence.drops.filter(({ line, onward }) => onward !== "" && / ACK SYN /.test(line.text)),
   );
   const oneWay = [
-    ...logged(evidence, /SYN_(?:SENT|RECV) .*(?:UNREPLIED|src=)/),
+    // Every connection that gets no answer has such an entry.
+    ...(counted.length > 0 ? logged(evidence, /SYN_(?:SENT|RECV) .*(?:UNREPLIED|src=)/) : []),
     ...described(
       evidence,
       /asymmetr|(?:repl(?:y|ies)|return|SYN.?ACK).{0,60}\b(?:another|different|other|directly|bypass)/i,
@@ -66,12 +69,13 @@ export const asymmetricInvalid: PasteRule = (evidence) => {
     ...counted,
     ...onlyTcp,
     ...complaints,
+    ...refused,
     ...(rules.length > 0 || said(evidence, /conntrack|invalid/i).length > 0 ? oneWay : []),
   ];
+  const isShown = oneWay.length + refused.length > 0 || (counted.length > 0 && onlyTcp.length > 0);
   return given(lines, () => ({
-    basis:
-      oneWay.length + complaints.length > 0 || (counted.length > 0 && onlyTcp.length > 0) ? "fault" : "sign",
-    summary: `Requests and replies${naming(" between", [...captured(lines, /SRC=(\S+)/i), ...captured(lines, /DST=(\S+)/i), ...evidence.failures.slice(0, 2).map(by("ip"))])} take different paths (asymmetric routing). conntrack sees only one direction and marks the packets INVALID. Firewalls and kube-proxy's \`KUBE-FORWARD\` chain drop such packets.`,
+    basis: isShown ? "fault" : "sign",
+    summary: `Requests and replies${naming(" between", [...captured(lines, /SRC=(\S+)/i), ...captured(lines, /DST=(\S+)/i), ...evidence.failures.slice(0, 2).map(by("ip"))])} ${isShown ? "" : "may "}take different paths (asymmetric routing). conntrack then sees only one direction and marks the packets INVALID. Firewalls and kube-proxy's \`KUBE-FORWARD\` chain drop such packets.${isShown ? "" : " Working hosts drop some too."}`,
     lines: [...lines, ...rules],
   }));
 };
@@ -79,6 +83,12 @@ export const asymmetricInvalid: PasteRule = (evidence) => {
 /** The larger of `all` and the link's own value counts: ip-sysctl.rst. */
 export const sourceValidation: PasteRule = (evidence) => {
   const on = settingsOf(evidence, /\brp_filter$/, /^[12]$/);
+  // The kernel also calls a packet martian if its source is the host's own address, whatever the setting.
+  if (
+    on.length === 0 &&
+    settingsOf(evidence, /\brp_filter$/, /^0$/).filter(({ line }) => !isLogLine(line)).length > 1
+  )
+    return [];
   const good = new Map(
     evidence.settings.filter(({ line }) => line.piece.isGood).map((each) => [each.key, each]),
   );
@@ -89,7 +99,8 @@ export const sourceValidation: PasteRule = (evidence) => {
   ).concat(described(evidence, /^#.*\bmartians?\b/));
   const isAsked = ({ piece }: Line): boolean => /conf\.(?!all|default)\S+\.rp_filter$/.test(piece.command);
   const strict = on.filter(
-    ({ key, value, line }) => value === "1" || /lxc|cilium/.test(key) || isAsked(line),
+    ({ key, value, line }) =>
+      !key.includes(".lo.") && (value === "1" || /lxc|cilium/.test(key) || isAsked(line)),
   );
   const shown = [...raised, ...strict, ...(martians.length > 0 ? on : [])];
   const values = distinct(shown, by("key"))
@@ -98,7 +109,7 @@ export const sourceValidation: PasteRule = (evidence) => {
     .map(({ key, value }) => `${named(key)} is ${value}. `);
   return given([...martians, ...linesOf(shown)], () => ({
     basis: martians.length + raised.length > 0 ? "fault" : "sign",
-    summary: `\`rp_filter\` drops packets whose return route uses a different interface${naming(", such as those between", gathered(martians.slice(0, 1), addressesIn))}${naming(" on", captured(martians, /on dev (\S+)/))}. ${values.join("")}The kernel uses the higher of the \`all\` and per-interface values.`,
+    summary: `\`rp_filter\` drops packets whose return route uses a different interface${naming(", such as those between", gathered(martians.slice(0, 1), addressesIn))}${naming(" on", captured(martians, /on dev (\S+)/))}. ${values.join("")}The kernel uses the higher of the \`all\` and per-interface values.${martians.length > 0 && on.length === 0 ? " It also drops packets from one of the host's own addresses as martians." : ""}`,
     lines: [
       ...martians.slice(0, 3),
       ...linesOf([...shown, ...raised.flatMap(({ key }) => good.get(key) ?? [])]),

@@ -59,14 +59,23 @@ function findGone({ routes, policy, addresses, pieces, lines }: Evidence): reado
 export const managerTakesCni: PasteRule = (evidence) => {
   const link =
     /\b(?:flannel[.\w-]*|cni0|cali[\da-f]+|tunl0|vxlan[.\w-]+|cilium_\w+|lxc[\da-f]+|weave|kube-bridge|kube-ipvs0|nodelocaldns|antrea-\w+|eni[\da-f]{11}|veth\w+)/;
+  // NetworkManager also "activates" a link that it only watches, with a profile of the link's own name.
   const managed = said(evidence, /NetworkManager|nmcli|\bdevice \(/i, link).filter(
     ({ text }) =>
-      link.test(text) && !/externally|'external'|unmanaged(?: --|$|-devices)|-> unmanaged/.test(text),
+      link.test(text) &&
+      !/externally|'external'|connection-assumed|unmanaged(?: --|$|-devices)|-> unmanaged|^(\S+) \S+ connected \1$/.test(
+        text,
+      ),
   );
-  const acting = managed.filter(({ text }) =>
-    /state change|dhcp|(?<!link |\S)(?:dis)?connect(?:ed|ing)|Activation|Wired connection|assum|\bmanag(?:es|ed|ing)\b/i.test(
-      text,
-    ),
+  const watched = new Set(logged(evidence, /'external'/, link).map(({ text }) => link.exec(text)?.[0]));
+  const isWatched = (text: string): boolean =>
+    watched.has(link.exec(text)?.[0]) && !/'managed'|dhcp/.test(text);
+  const acting = managed.filter(
+    ({ text }) =>
+      !isWatched(text) &&
+      /state change|dhcp|(?<!link |\S)(?:dis)?connect(?:ed|ing)|Activation: failed|Wired connection|\bmanag(?:es|ed|ing)\b/i.test(
+        text,
+      ),
   );
   const runs = described(evidence, /NetworkManager/)
     .filter(({ text }) => !/inactive|disabled|stopped|unmanaged/.test(text))

@@ -20,6 +20,9 @@ import {
   suspect,
 } from "./rule.js";
 
+/** Kubernetes says this only if there is a default route: apimachinery, `chooseHostInterfaceFromRoute`. */
+const NO_ADDRESS = /select an IP from default routes/i;
+
 /** Kubernetes needs one even without an uplink: for the node's address, and for Services before they are translated. */
 export const noDefaultRoute: PasteRule = (evidence) => {
   const complaints = logged(
@@ -51,7 +54,9 @@ export const noDefaultRoute: PasteRule = (evidence) => {
     ),
     ...given(unanswered, (line) => ({
       basis: "fault",
-      summary: summary(line.piece.host),
+      summary: NO_ADDRESS.test(line.text)
+        ? `${named(line.piece.host)} has no default route through an interface that is up and has a global address, so Kubernetes cannot detect the node IP.`
+        : summary(line.piece.host),
       lines: unanswered,
     })),
     ...findLateRoute(complaints, evidence),
@@ -133,7 +138,8 @@ export const defaultRouteTie: PasteRule = (evidence) => [
     .flatMap((own) => conflicts(own, by("metric"), ({ link, via }) => `${link} ${via}`))
     .map(
       (routes): Suspicion => ({
-        basis: "fault",
+        // A rule for each source address makes the order harmless.
+        basis: evidence.policy.some(({ selector }) => /^from \d/.test(selector)) ? "sign" : "fault",
         summary: `${namedAll(routes.map(by("link")))} each have a default route with metric ${routes[0].metric}${naming(", via", routes.map(by("via")))}${naming(", from", routes.map(by("source")))}. The kernel uses the first one, currently ${named(routes[0].link)}, even for replies from the other interface's address.`,
         lines: linesOf(routes),
         values: { ADDRESS: routes[1].source },
@@ -172,7 +178,7 @@ export const unusableSource: PasteRule = (evidence) => {
   const addresses = byHost(suspect(evidence.addresses));
   const shown = new Set(
     evidence.links
-      .filter(({ line }) => /^(?:ip (?:-\w+ )*a|ifconfig)/.test(line.piece.command))
+      .filter(({ line }) => /^(?:ip (?:-[^6 ]+ )*a|ifconfig)/.test(line.piece.command))
       .map((each) => `${hostOf(each)} ${each.link}`),
   );
   const looked = byHost(
@@ -185,7 +191,7 @@ export const unusableSource: PasteRule = (evidence) => {
         : [{ line, via, source, link: behind("dev", line.text) ?? "" }];
     }),
   );
-  const refusals = logged(evidence, /select an IP from default routes/i);
+  const refusals = logged(evidence, NO_ADDRESS);
   const usual = byHost(defaults(evidence).toSorted((a, b) => a.metric - b.metric));
   return [...new Map<string, Group<Way>>([...looked, ...usual])].flatMap(([host, [route, next]]) => {
     const held = addresses.get(host) ?? [];
@@ -196,9 +202,20 @@ export const unusableSource: PasteRule = (evidence) => {
     const subnets = (refused.length === 0 ? [] : evidence.networks).filter(
       (each) => hostOf(each) === host && each.link === route.link && each.own !== null,
     );
-    const source = chosen[0]?.source ?? route.source ?? own[0]?.cidr.address ?? subnets[0]?.own ?? undefined;
+    // The kernel prefers an address in the gateway's subnet: net/ipv4/devinet.c, `inet_select_addr`.
+    const first =
+      own.find(({ cidr }) => route.via !== null && contains(prefix(cidr.address, cidr.length), route.via)) ??
+      own[0];
+    const source = chosen[0]?.source ?? route.source ?? first?.cidr.address ?? subnets[0]?.own ?? undefined;
     const holder = held.find(({ cidr }) => cidr.address === source);
-    const isBare = source === undefined && shown.has(`${host} ${route.link}`);
+    // People hide public addresses.
+    const isHidden = evidence.links.some(
+      ({ line, cidr }) =>
+        cidr === null &&
+        line.piece.host === host &&
+        /^inet |\/\d\d?(?: |$)/.test(line.text.replace(/\S*:\S*/g, "")),
+    );
+    const isBare = source === undefined && shown.has(`${host} ${route.link}`) && !isHidden;
     const why = isBare
       ? "that interface has no IPv4 address"
       : whyUnusable(route, source, holder?.link ?? "");
@@ -245,6 +262,9 @@ function whyDoubtful({ via, link }: Way, { source, next, own }: Around): string 
     : `the source address is ${named(source)} instead of ${named(near[0])}, which is in the gateway's subnet`;
 }
 
+/** Cilium's is in a table of its own, which a listing without its command does not show. */
 function defaults({ routes }: Evidence): readonly RouteFact[] {
-  return suspect(routes).filter(({ to, table }) => to.length === 0 && table === "main");
+  return suspect(routes).filter(
+    ({ to, table, link }) => to.length === 0 && table === "main" && link !== "cilium_host",
+  );
 }

@@ -94,7 +94,7 @@ interface Member {
 
 /** The rows of `etcdctl member list`. k3s appends eight digits to the host name. */
 function findMembers(evidence: Evidence): readonly Member[] {
-  const wired = evidence.addresses.filter(({ link }) => kindOfLink(link) === "wire");
+  const wired = evidence.addresses.filter(({ link }) => /wire|vpn/.test(kindOfLink(link)));
   const hosts = groupBy(
     [...evidence.nodes, ...wired.map((each) => ({ ...each, name: hostOf(each), ip: each.cidr.address }))],
     by("name"),
@@ -117,7 +117,9 @@ function findMembers(evidence: Evidence): readonly Member[] {
 export const quorumLost: PasteRule = (evidence) => {
   const { dials, dialled } = findDials(evidence);
   const held = new Set([
-    ...evidence.addresses.filter(({ link }) => kindOfLink(link) === "wire").map(({ cidr }) => cidr.address),
+    ...evidence.addresses
+      .filter(({ link }) => /wire|vpn/.test(kindOfLink(link)))
+      .map(({ cidr }) => cidr.address),
     ...[...described(evidence, /\bnew\b|\bnow\b/i), ...logged(evidence, /node-ip|listen-peer-urls/)].flatMap(
       ({ text }) => addressesIn(text).slice(-1),
     ),
@@ -138,10 +140,12 @@ export const quorumLost: PasteRule = (evidence) => {
     ...linesOf(stale.length > 1 ? stale : []),
   ];
   const told = said(evidence, /etcd/i).length > 0 ? moved.filter(({ text }) => ALL.test(text)) : [];
+  const isCertain = moved.length > 0 || stale.length > 1;
   const old = [...dialled, ...stale.map(by("ip"))];
   return given([...shown, ...told], () => ({
-    basis: shown.length > 0 ? "fault" : "sign",
-    summary: `etcd has lost quorum because its servers were renumbered. The members still connect to the old peer URLs${naming(" at", old)}${naming(
+    // A peer is also rejected if it connects through NAT or from a second interface.
+    basis: shown.length > 0 && (isStale || isCertain) ? "fault" : "sign",
+    summary: `${isCertain ? "etcd has lost quorum because its servers were renumbered. The members still connect to the old" : "etcd's members do not reach each other, perhaps because their servers were renumbered. They connect to the"} peer URLs${naming(" at", old)}${naming(
       ", but the hosts now have",
       [...held, ...stale.flatMap(({ now }) => now.map(by("ip")))].filter((ip) => !old.includes(ip)),
     )}.`,

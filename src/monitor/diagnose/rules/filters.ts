@@ -1,6 +1,6 @@
-import { contains, formatIp } from "#model/ip/index.js";
+import { contains, formatIp, isMulticastIp } from "#model/ip/index.js";
 import { described, type Evidence, findSilentPeers, logged, said } from "../paste/evidence.js";
-import type { DropFact } from "../paste/firewalls.js";
+import { type DropFact, UFW_STATUS } from "../paste/firewalls.js";
 import { kindOfLink } from "../paste/links.js";
 import type { Line } from "../paste/pieces.js";
 import { APART, addressesIn, prefixesIn } from "../paste/words.js";
@@ -16,6 +16,10 @@ const DIALS_CLUSTER = new RegExp(`(?::|port )(?:${PORTS})\\b`);
 /** A connection from the pod network that k3s or flannel has by default. */
 const FROM_POD = /\b(10\.(?:42|244)\.\d+\.\d+):\d+->/;
 
+/** A rule of ufw, firewalld or iptables that admits that network. */
+const ADMITS_PODS =
+  /(?:ALLOW (?:IN )?|^sources:.* |-A INPUT -s (?=.*ACCEPT))10\.(?:42|244)\.0\.0\/16|on cni0 ALLOW/;
+
 /** Pods speak to their node through its INPUT chain. */
 export const firewallDropsPods: PasteRule = (evidence) => {
   const ranges = [
@@ -25,9 +29,10 @@ export const firewallDropsPods: PasteRule = (evidence) => {
     .slice(0, 3)
     .map(by("prefix"));
   const dropped = evidence.drops.filter(
-    ({ link, from }) =>
-      /pods|tunnel/.test(kindOfLink(link)) ||
-      addressesIn(from).some((ip) => ranges.some((each) => contains(each, ip))),
+    ({ link, from, to }) =>
+      !addressesIn(to).some(isMulticastIp) &&
+      (/pods|tunnel/.test(kindOfLink(link)) ||
+        addressesIn(from).some((ip) => ranges.some((each) => contains(each, ip)))),
   );
   const unopened = described(
     evidence,
@@ -50,13 +55,14 @@ export const firewallDropsPods: PasteRule = (evidence) => {
         !(text.startsWith("#") && APART.test(text)) &&
         (isApiOpen || !/:443\b/.test(text)),
     );
-  const closed = complaints.length > 0 ? evidence.firewalls.slice(0, 4) : [];
+  const closed =
+    complaints.length > 0 && logged(evidence, ADMITS_PODS).length === 0 ? evidence.firewalls.slice(0, 4) : [];
   const isRejected = complaints.some(({ text }) => /no route|unreachable/i.test(text));
   const lines = [...linesOf(dropped), ...unopened, ...closed];
   const lost = evidence.failures.filter(({ line }) => complaints.includes(line));
   return given(lines, () => ({
     basis: dropped.length + unopened.length > 0 || isRejected || isApiOpen ? "fault" : "sign",
-    summary: `The host's firewall${nameFirewall(evidence)} ${isRejected ? "rejects" : "does not accept"} traffic of the pod network${naming("", [...gathered(unopened, prefixesIn), ...ranges])}${naming(" from", [...dropped.map(by("from")), ...captured(complaints, FROM_POD)])}${naming(
+    summary: `The host's firewall${nameFirewall(evidence)} ${dropped.length + unopened.length > 0 ? "" : "is active, and probably "}${isRejected ? "rejects" : "does not accept"} traffic of the pod network${naming("", [...gathered(unopened, prefixesIn), ...ranges])}${naming(" from", [...dropped.map(by("from")), ...captured(complaints, FROM_POD)])}${naming(
       " on",
       dropped.flatMap(({ link, onward }) => [link, onward]),
     )}${naming(" to", [...dropped.map(endOf), ...lost.map(by("ip"))].slice(0, 2))}${naming(". Its INPUT chain ends in", captured(closed, /INPUT (?:-j |\(policy )?(REJECT|DROP)/))}.`,
@@ -73,10 +79,16 @@ export const firewallDropsPorts: PasteRule = (evidence) => {
       CLUSTER_PORT.test(port) &&
       addressesIn(from).some((ip) => near.length === 0 || near.some((each) => contains(each, ip))),
   );
+  // A host that does not answer ARP causes the same error.
+  const absent = new Set<string | undefined>(
+    evidence.neighbours.filter(({ mac }) => mac === null).map(({ ip }) => formatIp(ip)),
+  );
+  const ports = evidence.firewalls.length > 0 ? PORTS.split("|") : [];
+  const open = new Set<string | undefined>(ports.filter((port) => isListed(evidence, port)));
   const rejected = logged(
     evidence,
     /^(?!ssh: ).*(?:(?:dial tcp|connect|:\d+).*no route to host|admin(?:istratively)? prohibited)/i,
-  );
+  ).filter((line) => !contactedBy(line).some((end) => absent.has(end.split(":")[0])));
   const { firewalls } = evidence;
   const silent =
     firewalls.length > 0
@@ -86,9 +98,9 @@ export const firewallDropsPorts: PasteRule = (evidence) => {
             DIALS_CLUSTER,
             /time.?out(?!=)|timed out|deadline exceeded|Failed to request cluster/i,
             /^(?!.*127\.0\.0\.1)/,
-          ),
+          ).filter((line) => !contactedBy(line).some((end) => open.has(end.split(":")[1]))),
           ...logged(evidence, /BGP not established/),
-          ...(isListed(evidence, "6443") ? [] : logged(evidence, /failed to get CA certs/)),
+          ...(open.has("6443") ? [] : logged(evidence, /failed to get CA certs(?!.*(?:x509|no such host))/)),
         ]
       : [];
   const unanswered = [...rejected, ...silent, ...findSilentPeers(evidence)];
@@ -97,20 +109,24 @@ export const firewallDropsPorts: PasteRule = (evidence) => {
   const pinged = logged(evidence, /bytes from [\d.]+:/).filter(({ text }) =>
     ends.some((end) => text.includes(` ${end.split(":")[0]}:`)),
   );
-  const lists = said(evidence, /\bufw\b|firewall-cmd/, /\bALLOW\b|^ports:/);
-  const isClosed =
-    firewalls.length > 0 && !isListed(evidence, "6443") && said(evidence, /k3s|rke2|kube/i).length > 0;
+  const lists = firewalls.filter(({ text }) => /\bALLOW\b|^ports:/.test(text));
+  const isClosed = !open.has("6443") && !lists.some(({ text }) => /^Anywhere .*ALLOW/.test(text));
+  const isSeen = dropped.length + firewalls.length + pinged.length > 0;
+  const isProhibited = rejected.some(({ text }) => /prohibited/i.test(text));
   return [
     ...given(failed, () => ({
-      basis: dropped.length + firewalls.length + pinged.length > 0 ? "fault" : "sign",
-      summary: `A host's firewall${nameFirewall(evidence)} blocks cluster traffic${naming(" to", ends)}${naming(" from", dropped.map(by("from")))}.${rejected.length > 0 ? " A REJECT rule causes an immediate `no route to host`." : ""}`,
+      basis: isSeen ? "fault" : "sign",
+      summary:
+        isSeen || isProhibited
+          ? `A host's firewall${nameFirewall(evidence)} ${dropped.length > 0 || isProhibited ? "blocks" : "probably blocks"} cluster traffic${naming(" to", ends)}${naming(" from", dropped.map(by("from")))}.${rejected.length > 0 ? " A REJECT rule causes an immediate `no route to host`." : ""}`
+          : `Connections${naming(" to", ends)} fail. Either a firewall refuses them, or nothing answers at that address because its host or pod is down or has moved.`,
       lines: [...failed.slice(0, 4), ...firewalls, ...pinged.slice(0, 1)],
       ...fromClient(evidence, dropped[0], unanswered),
     })),
     ...findUnsent(evidence),
     ...given(isClosed ? lists : [], () => ({
       basis: "sign",
-      summary: `The host's firewall${nameFirewall(evidence)} is active and does not allow the API server port, 6443.`,
+      summary: `The host's firewall${nameFirewall(evidence)} is active and does not list the API server's port, 6443. On a server, that keeps out other nodes and pods.`,
       lines: [...firewalls, ...lists],
     })),
   ];
@@ -135,10 +151,8 @@ function fromClient(
 }
 
 function isListed(evidence: Evidence, port: string): boolean {
-  return (
-    said(evidence, /\bufw\b|firewall|-j ACCEPT/, new RegExp(`\\b${port}(?:/tcp| .*(?:ALLOW|ACCEPT))`))
-      .length > 0
-  );
+  const rule = new RegExp(`\\b${port}(?:/tcp|\\b.* (?:ALLOW|ACCEPT))`);
+  return said(evidence, /\bufw\b|firewall|-j ACCEPT| ALLOW |^ports:/, rule).length > 0;
 }
 
 function endOf({ to, port }: DropFact): string {
@@ -160,7 +174,7 @@ function contactedBy({ text, piece }: Line): readonly string[] {
 export function nameFirewall(evidence: Evidence): string {
   const names = {
     firewalld: /firewalld|firewall-cmd|FINAL_REJECT|filter_(?:IN|FWD)_/i,
-    ufw: /\bufw\b/i,
+    ufw: new RegExp(`\\b(?:ufw|UFW)\\b|${UFW_STATUS.source}`),
     "nixos-fw": /nixos/i,
   };
   const found = Object.entries(names).flatMap(([name, pattern]) =>
@@ -175,7 +189,7 @@ function findUnsent(evidence: Evidence): readonly Suspicion[] {
     logged(evidence, /\b(?:send(?:msg|to)|write)(?: failed)?: operation not permitted/i, /ping|udp|send/i),
     (line) => ({
       basis: "sign",
-      summary: `The host's own firewall${nameFirewall(evidence)} drops outgoing packets${naming(" to", [...addressesIn(line.piece.command), ...addressesIn(line.text)].slice(-1))}, so the sender gets \`Operation not permitted\`. A full conntrack table has the same effect.`,
+      summary: `The host's own firewall${nameFirewall(evidence)} or a network policy drops outgoing packets${naming(" to", [...addressesIn(line.piece.command), ...addressesIn(line.text)].slice(-1))}, so the sender gets \`Operation not permitted\`. A full conntrack table has the same effect.`,
       lines: [line, ...evidence.firewalls],
     }),
   );

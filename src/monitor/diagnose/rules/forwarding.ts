@@ -13,6 +13,8 @@ export const forwardDrop: PasteRule = (evidence) => {
   const open = hostsOf(
     logged(evidence, /-A (?:FLANNEL-FWD|FORWARD) -[sd] \S+ .*-j ACCEPT|-A cali-FORWARD|-A CILIUM_FORWARD/),
   );
+  // `iptables -L` and `nft` name the CNI's chain without its rules. It comes before the policy, but may come after a REJECT.
+  const chained = hostsOf(logged(evidence, /FLANNEL-FWD|cali-FORWARD|CILIUM_FORWARD|flanneld forward/));
   const ends = [...logged(evidence, FORWARD_ENDS), ...findListedRejects(evidence)];
   const name = nameFirewall(evidence);
   const docker = hostsOf(said(evidence, /docker/i));
@@ -31,11 +33,15 @@ export const forwardDrop: PasteRule = (evidence) => {
       against: "The firewall has logged the dropped packets.",
     })),
     ...ends
-      .filter(({ text, piece }) => COUNTED.test(text) || !open.has(piece.host))
+      .filter(
+        ({ text, piece: { host } }) =>
+          COUNTED.test(text) || !(open.has(host) || (chained.has(host) && !text.includes("REJECT"))),
+      )
       .map(
         (line): Suspicion => ({
-          basis: "fault",
-          summary: `The FORWARD chain of the firewall${name} ends in ${line.text.includes("REJECT") ? "REJECT" : "DROP"}${docker.has(line.piece.host) ? ", which is Docker's default" : ""}. Forwarded traffic${naming(" to", targets)}${naming(" through", bridges)} is dropped unless an earlier rule accepts it.`,
+          // A counter of 0 shows that nothing gets that far, and ufw's default is on working nodes too.
+          basis: /DROP 0 packets|\(routed\)/.test(line.text) ? "sign" : "fault",
+          summary: `The FORWARD chain of the firewall${name} ends in ${line.text.includes("REJECT") ? "REJECT" : "DROP"}${docker.has(line.piece.host) && !line.text.includes("REJECT") ? ", which is Docker's default" : ""}. Forwarded traffic${naming(" to", targets)}${naming(" through", bridges)} is dropped unless an earlier rule accepts it.`,
           lines: [line],
           ...(COUNTED.test(line.text) ? { against: "The drop counter is not 0." } : {}),
         }),

@@ -9,6 +9,13 @@ import { by, byHost, captured, given, linesOf, type PasteRule, suspect } from ".
 /** The kernel accepts a gateway only if it is in one of the link's networks, or with `onlink`. */
 export const gatewayNotOnLink: PasteRule = (evidence) => {
   if (settingsOf(evidence, /on-?link$/i, /yes|true/i).length > 0) return [];
+  // The kernel has accepted the gateway of a listed route. A file can also make one a neighbour without `onlink`.
+  const accepted = new Set(evidence.routes.map(by("via")));
+  const isReached =
+    logged(
+      evidence,
+      /^(?:pointopoint |Peer=|scope: link|Scope=link|dhcp4: (?:true|yes)|DHCP=(?:yes|ipv4))|\badd .* onlink\b/,
+    ).length > 0;
   const networks = byHost(
     [...evidence.networks, ...evidence.declared].filter(({ link }) => !/docker|local/.test(kindOfLink(link))),
   );
@@ -28,9 +35,11 @@ export const gatewayNotOnLink: PasteRule = (evidence) => {
   const outside = [...byHost(suspect(evidence.gateways))].slice(0, 50).flatMap(([host, gateways]) => {
     const own: readonly NetworkFact[] = networks.get(host) ?? [];
     return given(
-      own.length === 0
+      own.length === 0 || (isReached && refused.length === 0)
         ? []
-        : gateways.slice(0, 8).filter(({ ip }) => !own.some((each) => contains(each.prefix, ip))),
+        : gateways
+            .slice(0, 8)
+            .filter(({ ip }) => !accepted.has(ip) && !own.some((each) => contains(each.prefix, ip))),
       (gateway) => ({
         basis: "fault",
         summary: `The gateway ${named(gateway.ip)} is outside ${namedAll(own.map(by("prefix")))}${naming(" on", own.map(by("link")))}. The route is not marked \`onlink\` (\`on-link\`, \`GatewayOnLink\`), so the kernel rejects it.`,
@@ -47,7 +56,7 @@ export const gatewayNotOnLink: PasteRule = (evidence) => {
     ...outside,
     ...given(refused, () => ({
       basis: "sign",
-      summary: `The kernel rejects a route because its gateway${naming("", /(?:via|gw|gateway\d?)\W+([\da-f]*[.:][\da-f.:]+[\da-f])/i.exec(asked)?.slice(1) ?? [])} is outside the subnets of the interface${naming("", captured(refused, /(\S+): Could not set/).concat(behind("dev", asked) ?? []))}. The route is not marked \`onlink\` (\`on-link\`, \`GatewayOnLink\`).`,
+      summary: `The kernel rejects a route because it cannot reach the gateway${naming("", /(?:via|gw|gateway\d?)\W+([\da-f]*[.:][\da-f.:]+[\da-f])/i.exec(asked)?.slice(1) ?? [])} directly${naming(" on", captured(refused, /(\S+): Could not set/).concat(behind("dev", asked) ?? []))}. The interface is down or has no address in that subnet, and the route is not marked \`onlink\` (\`on-link\`, \`GatewayOnLink\`).`,
       lines: refused,
     })),
   ];
@@ -91,7 +100,7 @@ export const advertisementsIgnored: PasteRule = (evidence) => {
     return [];
   return given([...linesOf(plain), ...lost], () => ({
     basis: lost.length > 0 && forwarding.length > 0 ? "fault" : "sign",
-    summary: `IPv6 \`forwarding\` is on and \`accept_ra\` is not 2${naming(" in", plain.map(by("key")))}, so the kernel ignores router advertisements. The IPv6 default route${naming(" on", captured(heard, /dev (\S+)/))}${naming(" via", captured(heard, /via (\S+)/))} is lost.`,
+    summary: `With IPv6 \`forwarding\` on, the kernel ignores router advertisements unless \`accept_ra\` is 2${naming(", and it is 1 in", plain.map(by("key")))}. The IPv6 default route${naming(" on", captured(heard, /dev (\S+)/))}${naming(" via", captured(heard, /via (\S+)/))} then expires.${plain.length + heard.length > 0 ? "" : " The host may also never have had one."}`,
     lines: [...[...forwarding, ...routers].slice(0, 2), ...linesOf(plain).slice(0, 3), ...lost],
   }));
 };

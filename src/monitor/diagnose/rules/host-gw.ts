@@ -21,6 +21,7 @@ export const deadGateway: PasteRule = (evidence) => {
   const refused = logged(
     evidence,
     /Error adding route to (?!.*exists)|failed to (?:add|inject) route.*(?:unreachable|no such process|invalid gateway)|contains gateway .*must be directly reachable/i,
+    /^(?!.*(?:network is down|not permitted|vxlan|cali[\da-f]))/,
   );
   const kept =
     logged(evidence, /Error deleting route to/).length > 0
@@ -51,7 +52,8 @@ function findSilentGateways(evidence: Evidence): readonly Suspicion[] {
   );
   const nodes = linesOf(evidence.nodes).slice(0, 3);
   const current = new Set(evidence.nodes.map(by("ip")));
-  const isHostGw = said(evidence, /host-?gw|kindnet|direct.?routing|direct-node-routes/i).length > 0;
+  const isHostGw =
+    said(evidence, /host-?gw|kindnet|(?:direct.?routing|direct-node-routes)\b(?![-)]|\W+false)/i).length > 0;
   const all = suspect(evidence.routes);
   const routes = (isHostGw ? all : [...byHost(all).values()].flatMap(toPods)).filter(
     ({ to, link }) => to.length > 0 && kindOfLink(link) === "wire",

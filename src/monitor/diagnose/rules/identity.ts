@@ -115,7 +115,7 @@ export const duplicateNodeIdentity: PasteRule = (evidence) => {
     ),
     ...given(refused, ({ text }) => ({
       basis: "fault",
-      summary: `The cluster rejects a node because another node has the same ${macsIn(text).length > 0 ? `name ${namedAll(macsIn(text))}` : "hostname"}${aside(captured(refused, /(?:with name \W*|for node '?)([\w.-]+)/i))}.`,
+      summary: `The cluster rejects a node because it already knows that name${aside([...macsIn(text), ...captured(refused, /(?:with name \W*|for node '?)([\w.-]+)/i)])}. Either this machine was reinstalled and its old record remains (the node, its password or its etcd member), or another machine has the same name.`,
       lines: refused,
     })),
     ...given(

@@ -10,8 +10,10 @@ import { by, gathered, given, hostOf, linesOf, type PasteRule, suspect } from ".
 export const nodeAddressChanged: PasteRule = (evidence) => {
   const unbound = logged(
     evidence,
-    /bind: cannot assign requested address|failed to find interface with specified node ip|not found in the host's network interfaces|NodeIPs changed|no interface with given IP/i,
+    /bind: cannot assign requested address|failed to find interface with specified node ip|not found in the host's network interfaces|no interface with given IP/i,
+    /^(?!.*(?:\[::1?\]|127\.0\.0\.1|0\.0\.0\.0):\d+: bind)/,
   );
+  const changed = logged(evidence, /NodeIPs changed/);
   const uncertified = logged(evidence, /certificate is valid for .*\d, not \d/);
   const held = [
     ...evidence.addresses
@@ -20,7 +22,8 @@ export const nodeAddressChanged: PasteRule = (evidence) => {
       .map(({ cidr }) => cidr.address),
     ...gathered(said(evidence, /^hostname -I/), addressesIn).slice(0, 1),
   ];
-  const who = said(evidence, /etcd/i).length > 0 ? "etcd" : "The node";
+  const asked = gathered(unbound, addressesIn);
+  const isHeld = asked.length > 0 && asked.every((ip) => held.includes(ip));
   const moves = findMoves(evidence);
   const told = gathered(moves, hostAddressesIn);
   const stale = findStaleSettings(evidence);
@@ -38,25 +41,38 @@ export const nodeAddressChanged: PasteRule = (evidence) => {
   const kept = [...linesOf(stale), ...unreached];
   return [
     ...given(unbound, () => ({
-      basis: "fault",
-      summary: `${who} is configured with an address that the host no longer has${aside(gathered(unbound, addressesIn))}. The host's address has changed${naming(" to", [...held, ...told])}, for example with a new DHCP lease.`,
+      basis: isHeld ? "sign" : "fault",
+      summary: `A program needed an address${aside(asked)} that no interface of the host had at that moment. ${
+        isHeld
+          ? "The paste shows it on an interface, so it may have come only after the program started."
+          : `The host's address may have changed${naming(" to", [...held, ...told])}, or have come too late. A public address behind NAT is on no interface either.`
+      }`,
       lines: [...unbound, ...moves],
+    })),
+    ...given(changed.slice(-1), ({ text }) => ({
+      basis: "fault",
+      summary: `The addresses in the Node object have changed${naming(" from", listOf("oldNodeIPs", text))}${naming(" to", listOf("newNodeIPs", text))} since kube-proxy started.`,
+      lines: changed,
     })),
     ...given(uncertified, ({ text }) => ({
       basis: moves.length > 0 ? "fault" : "sign",
-      summary: `The host is reached at ${namedAll(addressesIn(/, not .*/.exec(text)?.[0] ?? "").slice(0, 1))}, but its certificate was issued for ${namedAll(addressesIn(/valid for .*, not/.exec(text)?.[0] ?? ""))}. Its address has changed since then.`,
+      summary: `The host is reached at ${namedAll(addressesIn(/, not .*/.exec(text)?.[0] ?? "").slice(0, 1))}, but its certificate was issued for ${namedAll(addressesIn(/valid for .*, not/.exec(text)?.[0] ?? ""))}. Either its address has changed, or this is a further one, such as a public or virtual address, that \`tls-san\` does not list.`,
       lines: [...uncertified, ...moves],
     })),
     ...given([...kept, ...(said(evidence, /kube|k3s|rke2|k8s/i).length > 0 ? moves : [])], () => ({
       basis: kept.length > 0 && moves.length > 0 ? "fault" : "sign",
-      summary: `The node's address has changed${naming(
+      summary: `The node's address ${moves.length > 0 ? "has" : "may have"} changed${naming(
         " to",
         [...held, ...told].filter((ip) => !old.includes(ip)),
-      )}. Flags, manifests, kubeconfig and certificates still use the old one${aside(old)}.`,
+      )}. Flags, manifests, kubeconfig and certificates keep the old one${aside(old)}.`,
       lines: [...kept, ...moves, ...restarts],
     })),
   ];
 };
+
+function listOf(key: string, text: string): readonly string[] {
+  return new RegExp(`${key}=\\[(.*?)\\]`).exec(text)?.[1]?.match(/[\da-f.:]+/g) ?? [];
+}
 
 /** The lines in which the operator reports changed addresses. */
 export function findMoves(evidence: Evidence): readonly Line[] {

@@ -2,7 +2,7 @@ import { findOddMtus } from "#checks/index.js";
 import { DEFAULT_MTU, grouped, roleOfLink } from "#model/index.js";
 import { described, type Evidence, logged, said } from "../paste/evidence.js";
 import { kindOfLink } from "../paste/links.js";
-import type { Line } from "../paste/pieces.js";
+import { isLogLine, type Line } from "../paste/pieces.js";
 import { targetOf } from "../paste/replies.js";
 import { behind } from "../paste/words.js";
 import { aside, named, naming } from "./naming.js";
@@ -24,51 +24,65 @@ export const mtuMismatch: PasteRule = (evidence) => {
   const isStalled = stalls.length > 0;
   const sizes = distinct(
     evidence.links.flatMap(({ line, link, mtu }) =>
-      mtu === null || mtu > 16_000 ? [] : [{ line, link, mtu }],
+      mtu === null || mtu > 16_000 || /\bDOWN\b|NO-CARRIER/.test(line.text) ? [] : [{ line, link, mtu }],
     ),
     (each) => `${hostOf(each)} ${each.link}`,
   );
   const wires = sizes.filter(({ link }) => kindOfLink(link) === "wire").sort((a, b) => b.mtu - a.mtu);
   const told = isStalled ? findToldSizes(evidence) : [];
   const tunnels = sizes.filter(({ link }) => VXLAN_LINK.test(link));
+  // A tunnel and its pods have a lower MTU than their host's wire on purpose.
+  const wired = new Set(wires.map(hostOf));
+  const ends = sizes.filter((each) => kindOfLink(each.link) === "wire" || !wired.has(hostOf(each)));
   const uneven = [
     distinct(wires, hostOf),
     distinct(tunnels, hostOf),
-    isStalled && sizes.length <= MAX_CHOSEN ? [...told, ...sizes] : told,
+    isStalled && sizes.length <= MAX_CHOSEN ? [...told, ...ends] : told,
   ]
     .map((all) => distinct(all, by("mtu")))
     .filter(({ length }) => length > 1);
   const describe = (all: readonly Size[], basis: Suspicion["basis"]): Suspicion => ({
     basis,
-    summary: `The MTUs do not match: ${all.slice(0, 4).map(describeSize).join(", ")}. Only small packets get through, so connections open and then hang.`,
+    summary: `The MTUs do not match: ${all.slice(0, 4).map(describeSize).join(", ")}. ${isStalled ? "Only small packets get through, so connections open and then hang." : "Full-size packets between them can be lost."}`,
     lines: [...linesOf(all), ...stalls.slice(0, 2)],
   });
   const narrow = isStalled ? findNarrowEnds(evidence, stalls) : [];
   const found = [
-    ...findTight(evidence, sizes).map((pair) => describe(pair, "fault")),
+    ...findTight(evidence, sizes)
+      // Docker's bridge carries no traffic of the cluster.
+      .filter((pair) => isStalled || !pair.some(({ link }) => kindOfLink(link) === "docker"))
+      .map((pair) => describe(pair, "fault")),
     ...findStacked(evidence, sizes, isStalled).map((pair) => describe(pair, isStalled ? "fault" : "sign")),
     ...(narrow.length > 0 ? narrow : uneven.map((all) => describe(all, isStalled ? "fault" : "sign"))),
     ...findNarrowWires(evidence, sizes, isStalled),
   ];
   return [
     ...found,
-    ...given(found.length > 0 ? [] : stalls, () => ({
-      basis: "sign",
-      summary: `Only small packets get through, which suggests a lower MTU on the path${naming(":", told.map(describeSize))}.`,
-      lines: stalls,
-    })),
+    // An overloaded server also lets a handshake time out.
+    ...given(
+      found.length > 0 ? [] : stalls.filter(({ text }) => told.length > 0 || !HANDSHAKE.test(text)),
+      () => ({
+        basis: "sign",
+        summary: `Large packets seem to get lost, which suggests a lower MTU on the path${naming(":", told.map(describeSize))}.`,
+        lines: stalls,
+      }),
+    ),
   ];
 };
 
 /** A list this short was picked by the operator, so its links are on the path. */
 const MAX_CHOSEN = 4;
 
-const STALLS =
-  /TLS handshake time|SSL connection time|frag(?:mentation)? needed|need to frag|message too long|packet too big|dropped over-mtu|\b(?:large|big)\w* .{0,40}(?:hang|stall|time|fail|lost|drop)/i;
+const HANDSHAKE = /TLS handshake time|SSL connection time/i;
+const TOO_LARGE = /frag(?:mentation)? needed|need to frag|message too long|packet too big|dropped over-mtu/i;
 
 function findStalls(evidence: Evidence): readonly Line[] {
   return [
-    ...logged(evidence, STALLS),
+    ...logged(evidence, HANDSHAKE),
+    ...logged(evidence, TOO_LARGE),
+    ...logged(evidence, /\b(?:large|big)\w* .{0,40}(?:hang|stall|time|fail|lost|drop)/i).filter(
+      (line) => !isLogLine(line),
+    ),
     ...described(
       evidence,
       /\b(?:hangs?|stalls?|stuck|freezes?)\b/i,
@@ -132,9 +146,9 @@ function findTight(evidence: Evidence, sizes: readonly Size[]): readonly (readon
       const tunnel = /^(?:cni\d|cali)/.test(inner.link)
         ? own.find(({ link }) => VXLAN_LINK.test(link))
         : undefined;
-      return [outer, tunnel].flatMap((each) =>
-        each !== undefined && isTooWide(inner, each) ? [[inner, each]] : [],
-      );
+      // The tunnel may use another wire than the default route.
+      const next = tunnel ?? outer;
+      return next !== undefined && isTooWide(inner, next) ? [[inner, next]] : [];
     });
 }
 

@@ -27,7 +27,7 @@ export const nicFailed: PasteRule = (evidence) =>
       const names = captured(lines, NAME);
       return {
         basis: "fault",
-        summary: `The kernel reports that the NIC${naming("", names)} ${fault}. The fault is in the card, its firmware or its driver.`,
+        summary: `The kernel reports that the NIC${naming("", names)} ${fault}. Unless it was removed on purpose, the fault is in the card, its connection, its firmware or its driver.`,
         lines,
         values: { INTERFACE: names[0] },
       };

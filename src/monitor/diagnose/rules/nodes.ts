@@ -10,7 +10,7 @@ import {
 } from "../paste/evidence.js";
 import { kindOfLink } from "../paste/links.js";
 import type { NodeFact } from "../paste/nodes.js";
-import type { Line } from "../paste/pieces.js";
+import { type Line, UNNAMED } from "../paste/pieces.js";
 import { addressesIn, hostAddressesIn } from "../paste/words.js";
 import { aside, named, namedAll, naming } from "./naming.js";
 import {
@@ -36,9 +36,7 @@ export const GUEST_NAT = ipv4(0x0a_00_02_0f);
 export const wrongNodeAddress: PasteRule = (evidence) => {
   const nodes = suspect(evidence.nodes);
   const around = buildSurroundings(evidence);
-  const failing = new Set(
-    gathered(logged(evidence, /:10250\b/, /timed? ?out|refused|no route/i), addressesIn),
-  );
+  const failing = new Set(gathered(logged(evidence, /:10250\b/, /timed? ?out|no route/i), addressesIn));
   // A single node is assumed to be the server, which is in the same network as its own API.
   const bits = nodes.length === 1 ? 8 : 16;
   const isDoubted = (ip: Ip): boolean =>
@@ -46,7 +44,11 @@ export const wrongNodeAddress: PasteRule = (evidence) => {
     around.doubted.length > 0 ||
     (around.advertised.length > 0 && !around.advertised.some((each) => commonLength(each, ip) >= 32 - bits));
   return [
-    ...conflicts(nodes, by("ip"), by("name")).map(
+    ...conflicts(
+      nodes.filter(({ name }) => name !== UNNAMED),
+      by("ip"),
+      by("name"),
+    ).map(
       (all): Suspicion => ({
         basis: "fault",
         summary: `${namedAll(all.map(by("name")))} have the same InternalIP ${describeChoice(all[0], around)}`,
@@ -59,7 +61,7 @@ export const wrongNodeAddress: PasteRule = (evidence) => {
       const isOdd = holders.length > 1 || holders.some(isSecond) || isOutside(node, around);
       return given(isOdd || isDoubted(node.ip) ? [node.line] : [], (line) => ({
         basis: isOdd ? "fault" : "sign",
-        summary: `Other nodes cannot reach ${named(node.name)} at its InternalIP ${describeChoice(node, around)}`,
+        summary: `Other nodes may be unable to reach ${named(node.name)} at its InternalIP ${describeChoice(node, around)}`,
         lines: [line, ...linesOf(holders), ...around.doubted],
         hosts: [node.name],
       }));
@@ -87,7 +89,11 @@ function buildSurroundings(evidence: Evidence): Surroundings {
     ({ length }) => length > 1 && length * 2 > nodes.length,
   );
   return {
-    holders: groupBy(evidence.addresses, ({ cidr }) => cidr.address),
+    // `kube-ipvs0` has the address of every node that is a load balancer, and a routed node has its own on `lo`.
+    holders: groupBy(
+      evidence.addresses.filter(({ link }) => kindOfLink(link) !== "local"),
+      ({ cidr }) => cidr.address,
+    ),
     addresses: byHost(evidence.addresses.filter(({ link }) => /wire|vpn/.test(kindOfLink(link)))),
     usual: most?.[0].ip,
     advertised: gathered(
@@ -120,11 +126,11 @@ function describeChoice(
     ...gathered(doubted, hostAddressesIn),
   ].filter((each) => each !== ip);
   const taken = `${named(ip)}${naming(" on", [holders.get(ip)?.[0].link])}`;
-  return `${taken}. The kubelet has no \`node-ip\` and picked the wrong interface${naming(". It should probably use", meant)}${naming(" on", others.map(by("link")))}.`;
+  return `${taken}. Unless \`node-ip\` is set, the kubelet takes the address of the default route's interface${naming(". It should probably use", meant)}${naming(" on", others.map(by("link")))}.`;
 }
 
 function isSecond({ link, line }: AddressFact): boolean {
-  return /docker|pods|tunnel|local/.test(kindOfLink(link)) || /secondary|deprecated/.test(line.text);
+  return /docker|pods|tunnel/.test(kindOfLink(link)) || /secondary|deprecated/.test(line.text);
 }
 
 /** Calico uses the first link that it finds, and peers connect to the address that a node has registered. */
@@ -134,7 +140,10 @@ function findMisdetected(evidence: Evidence): readonly Suspicion[] {
   );
   const lines = [
     ...detected,
-    ...logged(evidence, /is already using the IPv4 address|\d\/\d+ Running .* 10\.0\.2\.15 /),
+    ...logged(
+      evidence,
+      /is already using the IPv4 address (?:10\.0\.2\.15|172\.1[78]\.0\.1|192\.168\.122\.1)\b|\d\/\d+ Running .* 10\.0\.2\.15 /,
+    ),
     ...linesOf(evidence.failures.filter(({ ip, line }) => ip === GUEST_NAT && !line.piece.isTold)),
   ];
   return given(lines, () => ({
@@ -183,6 +192,8 @@ function findSingleNodeIp(evidence: Evidence): readonly Suspicion[] {
   const refused = logged(
     evidence,
     /must share the same IP version|dual-?stack.{0,60}(?:node.?ip|no IPv6)|no IPv6 (?:address|was found)|failed to (?:find|get) (?:default )?(?:IPv6|v6)|IP family .* must match|failed to validate secondaryNodeIP|node.?ips?\b.{0,60}(?:dual-?stack|IP famil)/i,
+    // Not a note of a working program, and not an address that the host has lost.
+    /^(?!.*(?:level=(?:info|debug)|\bI\d{4} |not found in the host's))/,
   ).filter(({ text }) => !MIXED_RANGES.test(text));
   const ranges = settingsOf(
     evidence,

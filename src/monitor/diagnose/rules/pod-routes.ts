@@ -1,5 +1,5 @@
 import { type Group, grouped } from "#model/index.js";
-import { commonLength, contains, covers, overlaps, prefix } from "#model/ip/index.js";
+import { commonLength, contains, covers, isLinkLocalIp, overlaps, prefix } from "#model/ip/index.js";
 import { described, type Evidence, logged, said } from "../paste/evidence.js";
 import { kindOfLink } from "../paste/links.js";
 import { isWhole } from "../paste/pieces.js";
@@ -20,6 +20,7 @@ import {
   type Suspicion,
   within,
 } from "./rule.js";
+import { NO_VXLAN } from "./tunnels.js";
 
 /** A link that goes down takes its routes along, and flannel does not notice. */
 export const cniRoutesMissing: PasteRule = (evidence) => {
@@ -28,7 +29,7 @@ export const cniRoutesMissing: PasteRule = (evidence) => {
     ({ line }) => line.piece,
   ).filter(([{ line }]) => !/\||dev |match/.test(line.piece.command));
   const ranges = evidence.networks.filter(
-    ({ link, prefix }) => kindOfLink(link) === "pods" && prefix.length < 32,
+    ({ link, prefix }) => kindOfLink(link) === "pods" && prefix.length < 32 && !isLinkLocalIp(prefix.address),
   );
   const addresses = byHost(evidence.addresses);
   const known = distinct(tables.flatMap(toPods), ({ to }) => named(to));
@@ -46,7 +47,11 @@ export const cniRoutesMissing: PasteRule = (evidence) => {
       const held = new Set(table.map(({ to }) => named(to)));
       const discarded = new Set(captured(table[0].line.piece.lines, /^blackhole (\S+)/).map(named));
       const wide = table
-        .filter(({ link, to }) => /pods|tunnel/.test(kindOfLink(link)) && to.length <= 16)
+        // A cloud's router may carry the traffic between pods.
+        .filter(
+          ({ link, to, via }) =>
+            (/pods|tunnel/.test(kindOfLink(link)) || via !== null) && to.length > 0 && to.length <= 16,
+        )
         .slice(0, 8);
       // A node's own range has a route only once it has a pod, and with Calico one to `blackhole`.
       const own = new Set([
@@ -60,7 +65,12 @@ export const cniRoutesMissing: PasteRule = (evidence) => {
           (via === null || !own.has(via)) &&
           !wide.some((each) => contains(each.to, to.address)),
       );
-      return given(lacking, () => ({
+      // With Canal, or before the first pod, the one range that flannel's tunnel does not lead to is the node's own.
+      const hasOwn =
+        discarded.size > 0 || table.some(({ link, to }) => kindOfLink(link) === "pods" && to.length < 32);
+      const isOwn =
+        !hasOwn && lacking.length === 1 && table.some(({ link }) => kindOfLink(link) === "tunnel");
+      return given(isOwn ? [] : lacking, () => ({
         basis: "fault",
         summary: `${named(hostOf(table[0]))} is missing the routes to the pods in ${namedAll(lacking.map(by("to")))}${naming(", via", lacking.map(by("via")))}${naming(" on", lacking.map(by("link")))}. ${NOT_PUT_BACK}`,
         lines: linesOf([...lacking, ...table]),
@@ -76,7 +86,7 @@ export const cniRoutesMissing: PasteRule = (evidence) => {
 };
 
 const NOT_PUT_BACK =
-  "The kernel deletes routes when an interface goes down, and CNIs such as flannel only restore them at startup.";
+  "Either the CNI has not added them, or their interface went down: flannel restores them only at startup.";
 
 /** A table has routes only for the node's own pods, while a pod outside that range fails or the paste mentions other nodes. */
 function findLoneTables(tables: readonly Group<RouteFact>[], evidence: Evidence): readonly Suspicion[] {
@@ -161,10 +171,12 @@ function findStrayPods(evidence: Evidence): readonly Suspicion[] {
 }
 
 function findRefusedRoutes(evidence: Evidence): readonly Suspicion[] {
+  const isOtherCni = said(evidence, NO_VXLAN).length + said(evidence, /cilium/i).length > 0;
   const refused = logged(
     evidence,
     /failed to add (?:vxlanRoute|routes?\b.*vxlan)|Device "(?:flannel\.1|vxlan\.calico)" does not exist/i,
-  );
+    /^(?!.*file exists)/,
+  ).filter(({ text }) => !(isOtherCni && text.includes("flannel.1")));
   return given(refused, () => ({
     basis: "fault",
     summary: `The CNI has no routes through its tunnel${naming("", captured(refused, /(flannel\.1|vxlan\.calico)/))} to pods on other nodes${naming(" in", gathered(refused, prefixesIn))}.`,

@@ -67,8 +67,9 @@ function findOtherThanMeant(evidence: Evidence): readonly Suspicion[] {
   );
   return [...wired, ...suspect(evidence.declared)].flatMap((held) => {
     const { line, link, own, prefix: network } = held;
-    // A second address with /32 is a virtual one.
-    if (own === null || (network.length === 32 && wider.has(`${hostOf(held)} ${link}`))) return [];
+    // A second address with /32 is a virtual one, and a leased one is a cloud's.
+    const isSingle = wider.has(`${hostOf(held)} ${link}`) || /dynamic|proto dhcp/.test(line.text);
+    if (own === null || (network.length === 32 && isSingle)) return [];
     const all = declared.get(`${hostOf(held)} ${own}`)?.slice(-8) ?? [];
     const files = all.includes(held) ? [] : all;
     const around = [

@@ -69,8 +69,10 @@ export const podsOverlapLan: PasteRule = (evidence) => {
           covers(pod.prefix, each.prefix) && !needed.some((site) => samePrefix(site.prefix, each.prefix)),
       )
       .slice(0, 2);
+    // Inside a wider network, the pods hide only addresses that may be unused.
+    const isInside = lost.length === 0 && needed.every((site) => site.prefix.length < pod.prefix.length);
     return {
-      basis: pairs.length > 0 ? "fault" : "sign",
+      basis: pairs.length > 0 && !isInside ? "fault" : "sign",
       summary: `The pod network ${named(pod.prefix)}${naming(" on", [pod.link])} overlaps ${namedAll(needed.map(by("prefix")))}${naming(" on", needed.map(by("link")))}, which the hosts need${naming(" for", [...needed.map(by("own")), ...lost.map((each) => each.prefix.address)])}. An address in the overlap can be reached on only one side.`,
       lines: linesOf([pod, ...needed]),
       values: { ADDRESS: lost[0]?.prefix.address },
@@ -83,7 +85,7 @@ const DEFAULT_PODS = [
   [/k3s|rke2/i, "10.42.0.0/16"],
   [/microk8s/i, "10.1.0.0/16"],
   [/weave/i, "10.32.0.0/12"],
-  [/cilium/i, "10.0.0.0/8"],
+  [/cilium(?!_)/i, "10.0.0.0/8"],
   [/calico/i, "192.168.0.0/16"],
   [/flannel/i, "10.244.0.0/16"],
 ] as const;
@@ -155,7 +157,11 @@ function isInPod({ piece }: Line): boolean {
   return (
     /\bpod\b|container/i.test(piece.host) ||
     /\b(?:exec|run) /.test(piece.command) ||
-    /\beth0@if/.test(piece.lines[0]?.text ?? "")
+    /\beth0@if/.test(piece.lines[0]?.text ?? "") ||
+    // A node in a container has more interfaces than `lo` and this one.
+    (piece.lines.length < 20 &&
+      piece.lines.some(({ text }) => /^\d+: eth0@if/.test(text)) &&
+      !piece.lines.some(({ text }) => /cni0|flannel|cilium/.test(text)))
   );
 }
 
@@ -197,7 +203,9 @@ export const servicesOverlapPods: PasteRule = (evidence) => {
   ];
   const nodes = new Set(evidence.nodes.map(by("ip")));
   const running = findBehind(evidence, /\d\/\d+ Running /).filter((each) => !nodes.has(each.prefix.address));
-  const pairs = findOverlaps(services, [...findPodRanges(evidence), ...running]);
+  // Cilium's default pool covers the usual Service ranges, but its blocks get that far only with thousands of nodes.
+  const pods = findPodRanges(evidence).filter((each) => each.prefix.length > 8);
+  const pairs = findOverlaps(services, [...pods, ...running]);
   if (pairs.length === 0) return findIpv6Overlap(evidence);
   return given(pairs, () => ({
     basis: "fault",
@@ -222,7 +230,12 @@ export const dockerOverlapsRoute: PasteRule = (evidence) => {
   const needed: readonly Range[] = [
     ...[...routed, ...evidence.wired, ...networksOf(evidence, "vpn")].filter(({ line }) => !isInPod(line)),
     ...rangesOf(evidence, "site"),
-    ...findNodeAddresses(evidence),
+    // The nodes of k3d, kind and libvirt are on such a bridge, at its first addresses.
+    ...findNodeAddresses(evidence).filter(
+      ({ line, prefix: { address } }) =>
+        line.piece.isTold ||
+        !shown.slice(0, 20).some((each) => contains(prefix(each.prefix.address, 24), address)),
+    ),
   ];
   const pairs = findOverlaps(bridges, [...needed, ...findFailing(evidence)]).filter(
     ([bridge, other]) => other.link === undefined || hostOf(bridge) === hostOf(other) || shown.length === 0,

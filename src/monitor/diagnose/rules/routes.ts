@@ -32,17 +32,22 @@ export const dhcpRoute: PasteRule = (evidence) => {
   ]);
   // `route -n` does not say where a route is from.
   const isLeased = described(evidence, /dhcp|option 121|classless/i).length > 0;
-  return [...byHost(suspect(evidence.routes)).values()].flatMap((routes) => {
+  const main = suspect(evidence.routes).filter(({ table }) => table === "main");
+  return [...byHost(main).values()].flatMap((routes) => {
     const usual = routes.find(({ to }) => to.length === 0);
     const near = routes
       .filter(({ via, to, line }) => via === null && to.length < 32 && /proto kernel| U \d/.test(line.text))
       .slice(0, 20);
     const gateways = new Set(routes.map(by("via")));
-    // Without a gateway, the host searches its own segment for addresses that are in another.
+    // Without a gateway, the host searches its own segment for addresses that are in another. A cloud has its link-local services
+    // there, and routes a private network through that network's own gateway.
     const isAstray = ({ to, via, link }: RouteFact): boolean =>
       via === null
-        ? !gateways.has(to.address) && near.length > 0 && !near.some((each) => covers(each.to, to))
-        : usual !== undefined && link !== usual.link;
+        ? !gateways.has(to.address) &&
+          near.length > 0 &&
+          !near.some((each) => covers(each.to, to)) &&
+          !(isLinkLocalIp(to.address) && link === usual?.link)
+        : usual !== undefined && link !== usual.link && !contains(to, via);
     const leased = routes.filter(
       (route) =>
         (route.line.text.includes("proto dhcp") ||

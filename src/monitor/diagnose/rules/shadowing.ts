@@ -25,7 +25,10 @@ export const policyShadowsMain: PasteRule = (evidence) => {
   const tables = groupBy(evidence.routes, (route) => `${hostOf(route)} ${route.table}`);
   // The k3s unit only checks whether it is enabled.
   const agent = said(evidence, /nm-cloud-setup/)
-    .filter(({ text }) => !/ExecStartPre|--quiet|disabled|inactive/.test(text))
+    .filter(
+      ({ text }) =>
+        !/ExecStartPre|is-enabled|unit file state|not.found|could not be found|disabled|inactive/.test(text),
+    )
     .slice(0, 1);
   // wg-quick lets `main` go first for all but its default route.
   const spared = new Map(

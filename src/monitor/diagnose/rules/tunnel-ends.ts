@@ -134,6 +134,8 @@ export const wrongTunnelSource: PasteRule = (evidence) => {
     link: /(?:dev|with name|The interface) (\S+)/.exec(end.line.text)?.[1],
   }));
   const desired = byHost(withAddress(logged(evidence, NODE_IP), NODE_IP));
+  // With these settings, the tunnel has another address than the node on purpose.
+  const isChosen = logged(evidence, /flannel-(?:iface|external-ip)|public-ip-overwrite|vpn-auth/).length > 0;
   const shared = conflicts(ends, by("ip"), ({ line }) =>
     line.text.includes("public-ip") ? line : line.piece.host,
   );
@@ -151,7 +153,7 @@ export const wrongTunnelSource: PasteRule = (evidence) => {
         ...evidence.nodes.filter(({ name }) => name === hostOf(end)),
       ];
       return given(own.some(({ ip }) => ip === end.ip) ? [] : own, (node) => ({
-        basis: "fault",
+        basis: isChosen ? "sign" : "fault",
         summary: `flannel sends VXLAN from ${named(end.ip)}${naming(" on", [end.link])}, but the node's address is ${named(node.ip)}${naming(" on", [evidence.addresses.find(({ cidr }) => cidr.address === node.ip)?.link])} (\`flannel-iface\`).`,
         lines: [end.line, node.line],
       }));
@@ -180,7 +182,7 @@ function findUnfitEnds(
     const isVirtual =
       holder !== undefined &&
       /secondary|\/32/.test(holder.line.text) &&
-      others.some((each) => each.link === holder.link);
+      others.some((each) => each.link === holder.link && each.cidr.length < 32);
     const isUnfit =
       ip === GUEST_NAT || isVirtual || virtual.has(ip) || kindOfLink(link ?? holder?.link ?? "") === "docker";
     return given(isUnfit ? [line] : [], () => ({

@@ -1,6 +1,6 @@
 import { described, type Evidence, logged, said } from "../paste/evidence.js";
 import { kindOfLink } from "../paste/links.js";
-import type { Line } from "../paste/pieces.js";
+import { isLogLine, type Line } from "../paste/pieces.js";
 import { APART, hostAddressesIn } from "../paste/words.js";
 import { nameFirewall } from "./filters.js";
 import { naming } from "./naming.js";
@@ -8,6 +8,9 @@ import { byHost, captured, gathered, given, linesOf, type PasteRule, within } fr
 
 const TUNNEL_LINK = /flannel\.\d+|vxlan\.calico|cilium_vxlan/;
 const VXLAN = /vxlan|flannel|canal|\bOTV\b|\b(?:8472|4789)\b/i;
+
+/** flannel's other backends. */
+export const NO_VXLAN = /host-gw|wireguard-native|flannel-wg|flannel-backend\W+none/;
 
 /** The tunnel's packets leave one node and do not arrive. */
 export const vxlanBlocked: PasteRule = (evidence) => {
@@ -49,12 +52,11 @@ export const vxlanBlocked: PasteRule = (evidence) => {
       .map(({ text }) => port.exec(text)?.[0])
       .find((each) => each !== undefined) ?? usual;
   const ends = gathered([...dropped, ...lost].slice(0, 1), hostAddressesIn).slice(0, 2);
+  const isShown =
+    dropped.length + lost.length > 0 || (apart.length + unreached.length > 0 && unlisted.length > 0);
   return given([...lines, ...apart], () => ({
-    basis:
-      dropped.length + lost.length > 0 || (apart.length + unreached.length > 0 && unlisted.length > 0)
-        ? "fault"
-        : "sign",
-    summary: `VXLAN (UDP ${number})${lines.some(({ text }) => /IPv6|IP6/.test(text)) ? " over IPv6" : ""} is blocked between the nodes${naming("", ends)}, by a host's firewall${nameFirewall(evidence)} or by a security group on the path. Pods can only reach pods on the same node.`,
+    basis: isShown ? "fault" : "sign",
+    summary: `VXLAN (UDP ${number})${lines.some(({ text }) => /IPv6|IP6/.test(text)) ? " over IPv6" : ""} ${isShown ? "is" : "may be"} blocked between the nodes${naming("", ends)}, by a host's firewall${nameFirewall(evidence)} or by a security group on the path. Pods can then reach only pods on the same node.`,
     lines: lines.length > 0 ? [...lines, ...apart] : apart,
   }));
 };
@@ -80,13 +82,13 @@ function findSilentCaptures(evidence: Evidence): readonly Line[] {
 function findOpenPorts(evidence: Evidence): readonly Line[] {
   const lists = said(
     evidence,
-    /firewall|\bufw\b|security.?group|allowed(?:TCP|UDP)Ports|-A INPUT .*-j (?:ACCEPT|REJECT|DROP)/i,
+    /firewall|\bufw\b| ALLOW |security.?group|allowed(?:TCP|UDP)Ports|-A INPUT .*-j (?:ACCEPT|REJECT|DROP)/i,
   )
     .filter(({ text }) => !/DPT=|KUBE-/.test(text))
     .map((line) => ({
       line,
     }));
-  if (said(evidence, VXLAN).length === 0) return [];
+  if (said(evidence, VXLAN).length === 0 || said(evidence, NO_VXLAN).length > 0) return [];
   return [...byHost(lists).values()].flatMap((own) =>
     own.some(({ line }) => /\b(?:8472|4789)\b.*udp|udp.*\b(?:8472|4789)\b/i.test(line.text))
       ? []
@@ -101,7 +103,9 @@ export const checksumOffload: PasteRule = (evidence) => {
     evidence,
     /curl|wget|connect|answer|\breal\b|delay|request|^#/i,
     /(?<![\d.])6[34](?:\.\d+)? ?s(?:ec\w*)?\b|\b1 ?m(?:in\w* (?:and )?)?0?3 ?[.s]|\b1:03\b/,
-  );
+    // Not the age of a pod or an event.
+    /^(?!\d+s |.*(?:\bover |\d\/\d .* )\d+s)/,
+  ).filter((line) => !isLogLine(line));
   const bad = logged(
     evidence,
     /bad udp cksum|(?:Udp)?InCsumErrors:? [1-9]|(?:bad|incorrect|wrong|invalid) (?:UDP )?checksum/i,
@@ -125,14 +129,16 @@ export const checksumOffload: PasteRule = (evidence) => {
   );
   const hints = [...partly, ...(findApart(evidence).length > 0 ? offloaded : [])];
   // A sender's capture shows checksums that the NIC has yet to fill in.
-  const isReceived = bad.length > 0 && findSilentCaptures(evidence).length === 0;
+  const isReceived =
+    bad.some(({ text }) => !/bad udp cksum (?!0xffff)/.test(text)) &&
+    findSilentCaptures(evidence).length === 0;
   const [port] = captured(bad, /[.:](8472|4789)\b/);
   return given(vxlan.length === 0 ? [] : [...delayed, ...bad, ...cured, ...hints], () => ({
     basis:
       isReceived || delayed.length + cured.length > 0 || (partly.length > 0 && offloaded.length > 0)
         ? "fault"
         : "sign",
-    summary: `VXLAN packets${naming(" to UDP port", [port])} leave with a bad UDP checksum if checksum offload (\`tx-checksum-ip-generic\`) is on for the tunnel interface${naming("", links)}${naming(" or for the NIC", captured(offloaded, /(vmxnet3|tx-udp_tnl[\w-]*)/))}. The receiver drops them${delayed.length > 0 ? ". A delay of 63 s matches six SYN retransmissions" : ""}.`,
+    summary: `VXLAN packets${naming(" to UDP port", [port])} can leave with a bad UDP checksum if checksum offload (\`tx-checksum-ip-generic\`) is on for the tunnel interface${naming("", links)}${naming(" or for the NIC", captured(offloaded, /(vmxnet3|tx-udp_tnl[\w-]*)/))}. The receiver drops them${delayed.length > 0 ? ". A delay of 63 s matches six SYN retransmissions" : ""}.${bad.length > 0 && !isReceived ? " In a capture on the sender, bad checksums are normal." : ""}`,
     lines: [...delayed, ...bad.slice(0, 3), ...cured, ...partly, ...offloaded, ...vxlan],
   }));
 };
