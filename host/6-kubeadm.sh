@@ -166,8 +166,9 @@ resolve() { # some DNS servers never answer for IPv6, and the timeout would lose
 }
 # Ends program $1 on the host's network, if an argument contains $2. The API server closes its port at once, and then waits a minute for
 # its watches. None of these programs loses data if it is killed.
-stop_container() {
-  pids=$(find_container "$@")
+stop_container() { end_processes $(find_container "$@"); }
+end_processes() { # PID...
+  pids=$*
   [ -z "$pids" ] || { kill $pids; patiently 4 have_ended || kill -9 $pids; }
 }
 find_container() {

@@ -1,11 +1,12 @@
-import { execFileSync } from "node:child_process";
+import { execFileSync, spawn } from "node:child_process";
 import { X509Certificate } from "node:crypto";
+import { once } from "node:events";
 import { readdirSync, readFileSync, rmSync } from "node:fs";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished } from "vitest";
 import { EMPTY_PART } from "#model/index.js";
 import { instructionOf } from "#plan/steps/index.js";
 import { buildHost, ip } from "../builders/fleet-builder.js";
-import { StandInHost } from "./stand-in-host.js";
+import { STATE, StandInHost } from "./stand-in-host.js";
 
 const FLAGS = "var/lib/kubelet/kubeadm-flags.env";
 const KUBECONFIG = "etc/kubernetes/kubelet.conf";
@@ -185,6 +186,8 @@ describe("A server with kube-vip", () => {
       esac`,
     );
     host.precede("ip", `case $* in *mtu*) echo $6 $(ls ${FOLDER}) >>log; exit ;; esac`);
+    // It sees only the processes of its test.
+    host.write("program", read(host, "program").replace("/proc/[0-9]*/comm", host.at("proc/[0-9]*/comm")));
     return host;
   }
 
@@ -220,23 +223,84 @@ describe("A server with kube-vip", () => {
     expect([host.log(), manifestsOf(host)]).toEqual([[], ["kube-vip.yaml"]]);
   });
 
-  it.each([
-    ["waits for the clients to reconnect if it was the holder", "w1", ["47", "1400"]],
-    ["does not wait if it was not", "s3", ["1400"]],
-  ])("%s", (_, holder, log) => {
+  it("waits for the clients to reconnect if it was the holder", () => {
     const host = openHolder();
     host.standIn("sleep", 'echo "$1" >>log');
-    if (holder !== "w1") host.standIn("kubectl", `echo 'kube-system/plndr-cp-lock|1|${holder}'`);
     host.bring(STEP, "switch");
-    expect(host.log()).toEqual(log);
+    expect(host.log()).toEqual(["47", "1400"]);
   });
 
-  it("deletes the addresses that kube-vip is told to leave behind", () => {
-    const preserving = `${OF_API}- { name: vip_preserve_on_leadership_loss, value: "true" }\n`;
-    const host = openHolder({ [MANIFEST]: preserving });
-    host.precede("ip", 'case $* in "-o -4 addr show") echo listed >>log ;; *mtu*) exit ;; esac');
+  it.each([
+    ["2027-01-08T12:00:00", "2027-01-08T12:00:20", "s3", ["27"]],
+    ["2028-02-29T23:59:50", "2028-03-01T00:00:10", "s3", ["27"]],
+    ["2026-12-31T23:59:50", "2027-01-01T00:00:10", "s3", ["27"]],
+    ["2027-01-08T12:00:00", "2027-01-08T12:00:47", "s3", []],
+    ["2026-01-08T12:00:00", "2027-01-08T12:00:20", "s3", []],
+    ["2027-01-08T12:00:00", "2027-01-08T12:00:00", "", []],
+  ])(
+    "waits for what is left of that, if the Lease moved at %s and it is %s for `%s`",
+    (moved, now, holder, log) => {
+      const host = openHolder();
+      host.standIn("sleep", 'echo "$1" >>log');
+      host.standIn("kubectl", `echo 'kube-system/plndr-cp-lock|${now}.000001Z|${holder}|${moved}.000001Z'`);
+      host.bring(STEP, "switch");
+      expect(host.log()).toEqual([...log, "1400"]);
+    },
+  );
+
+  const variables = (settings: Readonly<Record<string, string>>): string =>
+    `env:\n${Object.entries(settings)
+      .map(([name, value]) => `- name: ${name}\n  value: "${value}"\n`)
+      .join("")}`;
+  const OF_BOTH = { cp_enable: "true", svc_enable: "true", address: "10.0.0.100" };
+
+  /** A process with the name and the environment of kube-vip. */
+  async function startKubeVip(host: StandInHost, env: Readonly<Record<string, string>>) {
+    const child = spawn(host.at("kube-vip"), ["-c", "trap '' TERM; echo; read -r _"], { env });
+    onTestFinished(() => void child.kill("SIGKILL"));
+    await once(child.stdout, "data");
+    host.link(`proc/${child.pid}`, `/proc/${child.pid}`);
+    return child;
+  }
+
+  /** Runs the step on a host whose kube-vip deletes nothing, and lists the addresses that go before the step's own command. */
+  function findDeleted(host: StandInHost): readonly string[] {
+    const left = ["e0 inet 10.0.0.100/32", "e0 inet6 fd00::100/128", "e0 inet 10.0.0.200/32"];
+    const others = ["e0 inet 10.0.0.3/24", "e0 inet 10.0.0.50/32", "kube-ipvs0 inet 10.0.0.200/32"];
+    host.write("held", [...left, ...others].map((line) => `2: ${line}\n`).join(""));
+    host.standIn("kubectl", "case $* in *services*) echo 10.0.0.200 10.0.0.3 10.0.0.201 ;; esac");
+    host.precede("ip", 'case $* in "-o addr show to"*) grep -F " $5/" held; exit ;; esac');
+    host.write(`${STATE}/staged/run-p1/keep`, "10.0.0.100\nfd00::100\n10.0.0.200\n10.0.0.50\n");
     host.bring(STEP, "switch");
-    expect(host.log()).toContain("listed");
+    expect(host.log().at(-1)).toContain("mtu 1400");
+    return host
+      .log()
+      .flatMap((line) => /^ip addr del (\S+) .*dev (\S+)$/.exec(line)?.slice(1).join(" ") ?? []);
+  }
+
+  it.each([
+    [variables(OF_BOTH), ["10.0.0.100 e0", "10.0.0.200 e0"]],
+    [variables({ svc_enable: "true", address: "10.0.0.100" }), ["10.0.0.200 e0"]],
+    [variables({ cp_enable: "true", address: "api.lan" }), ["10.0.0.100 e0"]],
+    [variables({ cp_enable: "true", address: "10.0.0.101" }), []],
+    [
+      'env: [{"name":"cp_enable","value":"1"},{"name":"vip_address","value":"10.0.0.100,fd00::100"}]',
+      ["10.0.0.100 e0", "fd00::100/128 e0"],
+    ],
+  ])("deletes what is left of its addresses, and no others: %j", (manifest, deleted) => {
+    expect(findDeleted(openHolder({ [MANIFEST]: manifest, dns: "10.0.0.100 api.lan\n" }))).toEqual(deleted);
+  });
+
+  it("ends a kube-vip that lingers, but leaves that of a DaemonSet its process and its Services", async () => {
+    const host = openHolder({ [MANIFEST]: variables(OF_BOTH) });
+    host.link("kube-vip", "/bin/sh");
+    const own = await startKubeVip(host, OF_BOTH);
+    const other = await startKubeVip(host, { svc_enable: "true" });
+    const ended = once(own, "exit");
+    expect(findDeleted(host)).toEqual(["10.0.0.100 e0"]);
+    expect(await ended).toEqual([null, "SIGKILL"]);
+    other.stdin.end("\n");
+    expect(await once(other, "exit")).toEqual([0, null]);
   });
 
   it("is rolled back even if nobody can take over", () => {
