@@ -185,3 +185,39 @@ it.each([
   expect(list()).toBe(`holder 10.0.0.10 true ${hasServices}`);
   sh("kubectl delete daemonset/holder");
 });
+
+const PORTS = {
+  ports: [{ name: "metrics", containerPort: 2112 }],
+  livenessProbe: { httpGet: { port: "metrics" } },
+  readinessProbe: { tcpSocket: { port: 10260 } },
+};
+
+it.each([
+  ["DaemonSet", PORTS],
+  ["Pod", PORTS],
+  ["Pod", {}],
+])("A copy of kube-vip's %s needs no port of the original: %j", (kind, given) => {
+  const settings = { address: "10.0.0.10", cp_enable: "true", vip_arp: "true", health_check_port: "10260" };
+  const env = Object.entries(settings).map(([name, value]) => ({ name, value }));
+  const containers = [
+    { name: "helper", image: "h" },
+    { name: "kube-vip", image: "k", args: ["manager"], env, ...given },
+  ];
+  const [pod, labels] = [{ hostNetwork: true, containers }, { app: "vip" }];
+  const isSet = kind === "DaemonSet";
+  const metadata = { name: "monitored", namespace: "default" };
+  const spec = isSet
+    ? { selector: { matchLabels: labels }, template: { metadata: { labels }, spec: pod } }
+    : pod;
+  const original = JSON.stringify({ apiVersion: isSet ? "apps/v1" : "v1", kind, metadata, spec });
+  sh(
+    isSet ? "kubectl create -f -" : 'mkdir -p "$HOME/static" && cat >"$HOME/static/kube-vip.yaml"',
+    original,
+  );
+  const move = { from: "10.0.0.10", to: "10.0.0.20", kubectl: "kubectl", daemonSet: isSet ? metadata : null };
+  sh(copyKubeVip(move).save?.replaceAll("/etc/kubernetes/manifests", `${folder}/static`) ?? "");
+  const copy = sh('kubectl create -f "$SAVED/new" --dry-run=server -o json');
+  sh("kubectl delete daemonset/monitored --ignore-not-found");
+  expect(copy).not.toMatch(/2112|10260|Probe/);
+  expect(copy).toMatch(/"helper".*"manager".*"10\.0\.0\.20".*"127\.0\.0\.1:0"/s);
+});

@@ -30,7 +30,11 @@ export function copyKubeVip(move: KubeVipMove): Activation {
     ([path, value]) => ({ op: "add", path, value }),
   );
   const variables = `address=${to} vip_leasename=${name} svc_enable=false prometheus_server=127.0.0.1:0 vip_address- health_check_port-`;
-  const render = `k set env --local -f ${OLD} -o json ${variables} | k patch --local -f - -o yaml --type json -p ${shellQuote(JSON.stringify(patch))} >${NEW}`;
+  const template = `[${removePorts(daemonSet === null ? "/spec" : "/spec/template/spec")}${JSON.stringify(patch).slice(1)}`;
+  const render = inTurn(
+    `patch=$(k set env --local -f ${OLD} -o ${shellQuote(`go-template=${template}`)} ${variables})`,
+    `k set env --local -f ${OLD} -o json ${variables} | k patch --local -f - -o yaml --type json -p "$patch" >${NEW}`,
+  );
   const path = `${MANIFESTS}/${name}.yaml`;
   if (daemonSet === null)
     return withOriginal(move, "kube-vip-copy", {
@@ -43,6 +47,16 @@ export function copyKubeVip(move: KubeVipMove): Activation {
     activate: `k create -f ${NEW}`,
     undo: `retry k delete -f ${NEW} --ignore-not-found`,
   });
+}
+
+/**
+ * A Go template that prints operations of a JSON patch, each with a comma. On the host's network a declared port is reserved, so the copy
+ * would not be admitted beside the original. A probe would ask the original, and fail once that has gone.
+ */
+function removePorts(podSpec: string): string {
+  const keys = '"ports" "livenessProbe" "readinessProbe" "startupProbe"';
+  const remove = `{"op":"remove","path":"${podSpec}/containers/{{$index}}/{{$key}}"},`;
+  return `{{range $index, $container := ${podSpec.replaceAll("/", ".")}.containers}}{{range $key, $value := $container}}{{if eq $key ${keys}}}${remove}{{end}}{{end}}{{end}}`;
 }
 
 /** Removes the original, unless it announces Services too. Then it only gives up the control plane. */
