@@ -57,6 +57,7 @@ part == "asked" { asked[$0]; next }
 part == "links" {
   link = $2
   sub(/:$/, "", link)
+  if (signed_routes) { '"$NOTE_SIGNERS"' }
   if (!(("touched", link) in set)) sub(/@[^@]*$/, "", link)
   if (!(("touched", link) in set)) next
   mtu = ""; master = mac = "-"
@@ -94,6 +95,8 @@ part == "routes" {
   if (/^default proto (ra|static) .*nexthop via fe80:/) without_routers()
   if ((" " $0 " ") ~ / (table local|cache) /) next
   if (is_of_pods($1) && !(pod_routes && ($0 ~ / proto static / || ("named", plain($1)) in set))) next # flannel moves its own when nodes restart
+  # The pod network has signed it, and moves it with the other node.
+  if (/ via / && $1 != "default" && match($0, / proto [^ ]+/) && substr($0, RSTART + 7, RLENGTH - 7) in signs && !(("named", plain($1)) in set)) next
   if (of && (" " $0 " ") ~ / (expires|proto ra|proto dhcp|fe80::\/64|ff00::\/8) /) next # managed by routers, DHCP or the kernel
   ours = is_dead_end && (guarded || ("named", plain($2)) in set)
   if (guarded && (/ proto / && !/ proto (kernel|static) / || $1 in passing || ("keep", $1) in set)) next # of routing daemons and virtual addresses
@@ -157,10 +160,11 @@ entries() {
 # Prints the facts and the daemon's routes without an interface, which facts include only if a command names them.
 daemon_view() { view '' "$daemon"; }
 view() { # [with_virtual [DAEMON]]
-  macs='' families='' own_only='' pod_routes='' guarded='' asks=''
+  macs='' families='' own_only='' pod_routes='' signed_routes='' guarded='' asks=''
   ! is_guarded || guarded=1
   [ ! -e "$R/own-only" ] || [ -n "${1:-}" ] || own_only=1 # records of older versions include leases and virtual addresses
   [ ! -e "$R/pod-routes" ] || pod_routes=1 # and they lack static routes to pods
+  [ ! -e "$R/signed-routes" ] || signed_routes=1 # but have those that Cilium has added outside the fleet's pod network
   [ ! -e "$R/macs" ] || macs=1
   [ ! -e "$R/ipv6" ] || families=-6 # records of versions without IPv6 support have no IPv6 facts
   facts=$({
@@ -177,7 +181,7 @@ view() { # [with_virtual [DAEMON]]
     [ -z "$families" ] || { part mixed -6 && show_all -6 addr $rules route; }
     [ ! -e "$R/bridges" ] || say "$touched" | while IFS= read -r link; do part entries "$link" && entries "$link"; done
     part end
-  } 2>/dev/null | awk -v macs="$macs" -v own_only="$own_only" -v pod_routes="$pod_routes" -v guarded="$guarded" -v daemon="${2:-}" "$FACTS") || return
+  } 2>/dev/null | awk -v macs="$macs" -v own_only="$own_only" -v pod_routes="$pod_routes" -v signed_routes="$signed_routes" -v guarded="$guarded" -v daemon="${2:-}" "$FACTS") || return
   {
     [ -z "$facts" ] || say "$facts"
     each_line "$R/forward" view_sysctl

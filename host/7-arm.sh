@@ -186,7 +186,7 @@ arm() {
 disarm_record() { mv "$R" "$S/arming.$ID" && disarm "$ID"; }
 prepare() {
   trouble='' services=yes
-  for file in persist keep units words links own-only pod-routes persisted.no; do printf '' >>"$R/$file" || return; done
+  for file in persist keep units words links own-only pod-routes signed-routes persisted.no; do printf '' >>"$R/$file" || return; done
   cp "$0" "$R/program" && same_text "$0" "$R/program" || return
   last=0
   list "$S/[rh]*/*/serial" # of records and history

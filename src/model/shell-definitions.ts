@@ -46,6 +46,7 @@ function defineSoftware(): readonly Definition[] {
     variable("UNRECORDED_LINKS", UNRECORDED_LINKS),
     variable("PLANNED_POD_LINKS", PLANNED_POD_LINKS),
     variable("RETURN_CHAIN_OWNER", SOFTWARE.flatMap(renderChainOwner).join("\n")),
+    variable("NOTE_SIGNERS", SOFTWARE.flatMap(renderSigner).join("\n")),
     variable("OPERATOR_CHAINS", firewallPattern("operatorChains")),
     variable("LASTING_CHAINS", firewallPattern("lastingChains")),
     variable("OTHERS_TABLES", firewallPattern("tables")),
@@ -117,4 +118,10 @@ function variable(name: string, value: string): Definition {
 function renderChainOwner({ name, firewall }: Software): readonly string[] {
   const chains = [...(firewall?.chains ?? []), ...(firewall?.compiledChains ?? [])];
   return chains.length === 0 ? [] : [`if (name ~ /^${anyPattern(chains)}/) return "${name}";`];
+}
+
+/** A statement of awk. As in `ownerOfRoute`, a protocol marks a pod network's routes only on a host that has its interface. */
+function renderSigner({ routing, podNetwork }: Software): readonly string[] {
+  const [protocol, links] = [routing?.protocol, podNetwork?.detectedBy];
+  return protocol && links ? [`if (link ~ /${links.source}/) signs["${protocol}"];`] : [];
 }
