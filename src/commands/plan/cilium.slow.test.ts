@@ -13,6 +13,8 @@ interface Site {
   readonly isNative?: boolean;
   /** The values of a chart in the checkout. */
   readonly chart?: string;
+  /** The snapshot does not show `cilium_host` as NOARP. */
+  readonly lacksFlag?: true;
   readonly cluster?: string;
   /** Keys of `cilium-config`; null if it was not collected. */
   readonly config?: Readonly<Record<string, string>> | null;
@@ -70,7 +72,7 @@ function writeSite(change: string, site: Site): string {
   );
   const state = mapHosts(sketched, (host) => ({
     ...host,
-    links: host.links.map((link) => ({ ...link, isNoArp: link.name === "cilium_host" })),
+    links: host.links.map((link) => ({ ...link, isNoArp: link.name === "cilium_host" && !site.lacksFlag })),
   }));
   const routing = {
     "routing-mode": isDirect ? "native" : "tunnel",
@@ -112,7 +114,7 @@ const WITH_POOL = { cluster: "backend: none, podCidr: 10.0.0.0/16" };
 const SMALLER = "{ hosts: role=node, mtu: 1400 }";
 
 describe.each<[string, Site]>([
-  ["VXLAN on k3s, without kube-proxy", { programs: ON_NIC }],
+  ["VXLAN on k3s, without kube-proxy", { programs: ON_NIC, lacksFlag: true }],
   [
     "direct routes on kubeadm, with kube-proxy",
     { isDirect: true, cluster: "distribution: kubeadm", rules: KUBE_PROXY },
@@ -148,6 +150,7 @@ it.each<[string, string, Site, string]>([
   ["an old release", SMALLER, { release: "v1.16.5" }, "keep their MTU of 1500"],
   ["an image that names no release", SMALLER, { release: "latest" }, "keep their MTU of 1500"],
   ["a route into pods", INTO_PODS, WITH_POOL, "cilium_host"],
+  ["a route into pods, whatever the flags of its link", INTO_PODS, { lacksFlag: true }, "cilium_host"],
   ["a route into pods beside a move", `${INTO_PODS}, ${ADDRESS}`, WITH_POOL, "cilium_host"],
   ["a route into pods beside an MTU", `${INTO_PODS}, ${SMALLER}`, WITH_POOL, "cilium_host"],
   [

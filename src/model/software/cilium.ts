@@ -88,6 +88,7 @@ export const CILIUM = {
     lastAgent: "k8s-app=cilium",
     // Documentation/configuration/vlan-802.1q.rst
     vlanSetting: "vlan-bpf-bypass",
+    podEntry: "cilium_host",
     proxyLink: "cilium_host",
     rewritesSockets: true,
   },

@@ -141,6 +141,8 @@ export interface PodNetworkFacts {
   readonly lastAgent?: PodLabel;
   /** It drops the frames of VLANs that it does not know, unless this setting lists them. */
   readonly vlanSetting?: string;
+  /** The interface on which its eBPF takes each packet for a pod. Silence to ARP there says nothing, whatever its flags. */
+  readonly podEntry?: string;
   /** The interface that it has if it may do the work of kube-proxy. */
   readonly proxyLink?: string;
   /** It does that work at the socket, before anything is sent. */

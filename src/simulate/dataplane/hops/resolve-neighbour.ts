@@ -1,4 +1,5 @@
 import { formatIp, IPV6, type Ip, type Mac, UNSPECIFIED } from "#model/ip/index.js";
+import { POD_NETWORKS } from "#model/software/index.js";
 import type { Domain } from "../layer2/layer2.js";
 import type { Leg } from "../layer2/leg.js";
 import type { SpreadFrame } from "../layer2/spread-frames.js";
@@ -34,6 +35,10 @@ import {
 export type Resolution =
   { readonly kind: "resolved"; readonly mac: Mac } | { readonly kind: "failed" } | UnknownWay;
 
+const POD_ENTRIES: ReadonlySet<string> = new Set(
+  POD_NETWORKS.flatMap(({ podNetwork }) => podNetwork?.podEntry ?? []),
+);
+
 /** Finds the next hop's MAC address, from the cache or else by ARP, where the kernel may use any of several replies. */
 export function resolveNeighbour(walk: Walk, egress: Egress): Resolution {
   const { host, link, nextHop } = egress;
@@ -43,7 +48,7 @@ export function resolveNeighbour(walk: Walk, egress: Egress): Resolution {
     noteCached(walk, egress, cached);
     return { kind: "resolved", mac: cached };
   }
-  if (link.link.isNoArp)
+  if (link.link.isNoArp || POD_ENTRIES.has(link.name))
     return { kind: "unknown", why: `\`${link.name}\` does not use ${walk.world.traits.words.arp}` };
   return askArp(walk, egress);
 }
