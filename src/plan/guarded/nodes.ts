@@ -96,13 +96,22 @@ export function refuseClusterChange(before: Network, after: Network): Obstacle |
       };
     const members = findEtcdMembers(cluster, before.snapshot);
     // A single server uses SQLite, unless its files say otherwise.
-    const moved = (members.length > 1 || cluster.etcd !== undefined ? members : []).find((host) => {
-      const [old = null, young = null] = [before, after].map((end) => nodeAddressesIn(end, host)[0]);
+    const movesAt = (index: number) => (host: HostId) => {
+      const [old = null, young = null] = [before, after].map((end) => nodeAddressesIn(end, host)[index]);
       return old !== null && young !== null && old !== young;
-    });
+    };
+    const moved = (members.length > 1 || cluster.etcd !== undefined ? members : []).find(movesAt(0));
     if (moved !== undefined)
       return {
         message: `\`${moved}\` gets a new address, which etcd must learn before the host uses it.`,
+        hint,
+      };
+    // Since Kubernetes 1.37, kube-proxy exits once the Node has another address in either family (pkg/proxy/node.go), and k3s with it.
+    const { embedsControlPlane } = DISTRIBUTIONS[cluster.distribution];
+    const exiting = (embedsControlPlane && members.length > 1 ? members : []).find(movesAt(1));
+    if (exiting !== undefined)
+      return {
+        message: `\`${exiting}\` gets a new second address. k3s may exit when its Node shows that, and no guarded step waits for it before the next server restarts.`,
         hint,
       };
   }

@@ -191,7 +191,7 @@ export const caveat = {
   }),
   policiesOff: (): Caveat => ({
     kind: "policy-gap",
-    message: `Network policies are not enforced on a node between the two restarts of its move.`,
+    message: `Network policies are not enforced between the two restarts of a move (three from k3s 1.37).`,
   }),
   startWithoutOld: (hosts: readonly HostId[]): Caveat => ({
     kind: "failed-starts",
