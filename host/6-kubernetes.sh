@@ -6,14 +6,14 @@ kube() {
   unit=$3 brand=${3%%-*} what=$4 limit=10
   shift 4
   case $what:$# in
-    started:0 | proxy:0 | restart:1 | disconnect:1 | nodes:0 | pods:[01] | evict:3 | cordon:1 | uncordon:1 | snapshot:1 | admit:*) ;;
-    *) usage 'expected started, proxy, restart START, disconnect ADDRESS, nodes, pods [NAMESPACE], evict NAMESPACE POD UID, cordon NODE, uncordon NODE or admit [CIDR...]' ;;
+    started:0 | proxy:0 | restart:1 | disconnect:1 | nodes:0 | pods:[01] | evict:3 | cordon:1 | uncordon:1 | snapshot:1 | admit:* | deployers:1 | charts:0 | manifests:0) ;;
+    *) usage 'expected started, proxy, restart START, disconnect ADDRESS, nodes, pods [NAMESPACE], evict NAMESPACE POD UID, cordon NODE, uncordon NODE, admit [CIDR...], deployers RESOURCE, charts or manifests' ;;
   esac
   for word; do
     case $what in disconnect | admit) continue ;; esac
     case $word in '' | [.-]* | *[!a-z0-9.-]*) usage "expected a name of lower-case letters, digits, \`.\` and \`-\`, found \`$word\`" ;; esac
   done
-  case $what in started | proxy | restart | disconnect | snapshot) ;; *) find_kubectl || { say absent && return; } ;; esac
+  case $what in started | proxy | restart | disconnect | snapshot | manifests) ;; *) find_kubectl || { say absent && return; } ;; esac
   "kube_$what" "$@"
 }
 # Finds the client for the unit's own cluster, ignoring the environment. If a kubeconfig exists, a missing client is an error.

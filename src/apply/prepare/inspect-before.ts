@@ -24,6 +24,7 @@ import type { PreflightContext } from "./preflight/checks/check.js";
 import { findGatewaySwaps } from "./preflight/checks/new-gateway.js";
 import { preflight } from "./preflight/preflight.js";
 import type { ReadyPlan } from "./program/ready-plan.js";
+import { listReplacedObjects } from "./program/replaced-objects.js";
 import { findClaims } from "./run-at-work.js";
 
 /** What is known before a run. */
@@ -135,6 +136,7 @@ export async function inspectBefore(
     gatewaySwaps: findGatewaySwaps(ready.changes.values(), ready.states, guardedStepsOf(ready.plan)),
     guardedSteps: guardedStepsOf(ready.plan),
     peersInUse: listPeersOfRun(ready, known.program),
+    replacedObjects: listReplacedObjects(ready, known.program),
     nowMs: () => Date.parse(now()),
   });
   const failed = checks.filter(({ outcome }) => outcome === "failed");

@@ -11,7 +11,7 @@ export { configuresNetwork, findActivations } from "./find-activations.js";
 export { firewalld, whileRunning } from "./firewalls.js";
 export { AGENT_RESTART, EXPECT_WIREGUARD, REMOVE_VXLAN, SEND_BY_WIREGUARD } from "./flannel.js";
 export { copyKubeVip, retireKubeVip } from "./kube-vip.js";
-export { changeObjects, type ObjectChange } from "./kubectl.js";
+export { changeObjects, listReplaced, type ObjectChange } from "./kubectl.js";
 export { RESTART_DNSMASQ, releaseServers, restartCoreDns, type ServerSwap, swapServers } from "./names.js";
 export { NIXOS_ACTIVATION } from "./nixos.js";
 export { startKeepalived } from "./services.js";

@@ -46,6 +46,21 @@ export function changeObjects(
   };
 }
 
+/** The objects that lose something. Applying a manifest again leaves alone what it never stated, such as a new key. */
+export function listReplaced(
+  changes: readonly ObjectChange[],
+): Readonly<Record<"resource" | "namespace" | "name", string>>[] {
+  return changes.flatMap(({ object, from, to }) =>
+    from !== null && (to === null || listTests(findMergePatch(to, from), "").length > 0)
+      ? { resource: resourceOf(object), namespace: object.namespace, name: object.name }
+      : [],
+  );
+}
+
+function resourceOf({ apiVersion, kind }: BalancerObject): string {
+  return `${kind.toLowerCase()}${apiVersion.includes("/") ? `.${apiVersion.split("/")[0]}` : ""}`;
+}
+
 /** MetalLB's webhook accepts a peer whose Secret is missing, but then no new config is loaded (internal/config/validator.go). */
 function needsSecret({ object, to }: ObjectChange): string {
   const name = textAt(to, "spec", "passwordSecret", "name");
@@ -54,11 +69,7 @@ function needsSecret({ object, to }: ObjectChange): string {
 
 function linesOf({ object, from, to }: ObjectChange, file: string): KubectlLines {
   const { apiVersion, kind, name, namespace, role } = object;
-  const group = apiVersion.includes("/") ? `.${apiVersion.split("/")[0]}` : "";
-  const it = shellCommand([
-    `${kind.toLowerCase()}${group}/${name}`,
-    ...(namespace === "" ? [] : ["-n", namespace]),
-  ]);
+  const it = shellCommand([`${resourceOf(object)}/${name}`, ...(namespace === "" ? [] : ["-n", namespace])]);
   const stale = fail(`${kind} ${name} is not as the plan expects: run pointsman collect, and plan again`);
   if (from === null) {
     const whole = {

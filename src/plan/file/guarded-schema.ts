@@ -76,6 +76,14 @@ const changedValue = z.strictObject({
   after: z.string().nullable(),
 });
 
+const clusterObject = z.strictObject({
+  /** As kubectl takes it, such as `ipaddresspool.metallb.io`. */
+  resource: line,
+  /** Empty if the resource has none. */
+  namespace: z.string(),
+  name: line,
+});
+
 const guardedStep = z.strictObject({
   host: z.string().min(1),
   pass: z.enum(GUARDED_PASSES).exactOptional(),
@@ -96,6 +104,8 @@ const guardedStep = z.strictObject({
   vips: z.strictObject({ removed: z.array(ip), added: z.array(ip) }).exactOptional(),
   /** The IPv4 addresses that Services give up, and those that they or their pools get. Pre-flight probes the added ones by ARP. */
   serviceAddresses: z.strictObject({ removed: z.array(ip), added: z.array(ip) }).exactOptional(),
+  /** The objects of the host's cluster that the step deletes, or whose values it replaces. Pre-flight asks what deploys them. */
+  replaces: z.array(clusterObject).exactOptional(),
   /** The next hops that the new files replace. Pre-flight pings both. */
   gateways: z.array(z.strictObject({ old: ip, next: ip })).exactOptional(),
   /** The NICs that get another name at the next boot, which the step's other files use. A trial boot must follow. */
@@ -118,6 +128,9 @@ export const guardedSchema = z.strictObject({
   /** The VRRP instances of the target. A gate fails if a host's rules come to block them. Missing if none is known. */
   vrrp: z.array(vrrpSchema).readonly().exactOptional(),
 });
+
+/** An object in a cluster's API. */
+export type ClusterObject = z.infer<typeof clusterObject>;
 
 /** What one host writes and runs without a proof. */
 export type GuardedStep = z.infer<typeof guardedStep>;

@@ -19,7 +19,7 @@ export { buildCompareExpected } from "./compare-expected.js";
 export type { DownHost } from "./down-hosts.js";
 export { isFixedBy, type PlanFix } from "./fix-schema.js";
 export { type Gap, listGivenUp, NO_HOLDER } from "./gaps.js";
-export type { GuardedGap, GuardedStep } from "./guarded-schema.js";
+export type { ClusterObject, GuardedGap, GuardedStep } from "./guarded-schema.js";
 export {
   allGuardedStepsOf,
   batchesBetween,

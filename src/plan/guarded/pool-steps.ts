@@ -1,7 +1,7 @@
 import { type Cluster, configuredAddresses, DISTRIBUTIONS, err, groupBy, ok, roleOf } from "#model/index.js";
 import { formatRanges, isMetalLbPeer, namePool, rangeOfNetwork, shareAddresses } from "#model/pools/index.js";
 import { fewQuoted } from "#model/text/index.js";
-import { changeObjects, type ObjectChange } from "#plan/activation/index.js";
+import { changeObjects, listReplaced, type ObjectChange } from "#plan/activation/index.js";
 import type { Network, OpenedChange } from "#simulate/boot/index.js";
 import { findBgpRisks, refuseUntestedPeer } from "./announcements.js";
 import { findObjectChanges } from "./object-changes.js";
@@ -74,8 +74,11 @@ function buildStep(
     "pools",
     changeObjects(ownKubectl ?? kubectl, ordered, findServiceMoves(changes)),
   );
+  const replaces = listReplaced(ordered);
   return ok({
-    steps: [{ ...step, ...findServiceAddresses(changes, services ?? []) }],
+    steps: [
+      { ...step, ...findServiceAddresses(changes, services ?? []), ...(replaces.length > 0 && { replaces }) },
+    ],
     caveats: describeChanges(ordered).map((message) => ({ kind: "request", message })),
     gaps: findServiceGaps(host, changes, services, findBgpRisks(changes, ends)),
   });

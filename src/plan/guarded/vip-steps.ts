@@ -83,6 +83,7 @@ function buildSteps(moved: MovedVip, { before, renumbered }: OpenedChange): Foun
     return {
       ...commandStep(host, "old-vip", stop),
       movedVip: { from, to, start, ...(beside && { beside }) },
+      ...(daemonSet && { replaces: [{ resource: "daemonset.apps", ...daemonSet }] }),
     };
   });
   const gap: GuardedGap = {

@@ -20,6 +20,7 @@ import { oldSystem } from "./checks/old-system.js";
 import { peers } from "./checks/peers.js";
 import { ifupdown2, interfacesNew, uciChanges } from "./checks/pending-changes.js";
 import { reboots } from "./checks/reboots.js";
+import { redeployed } from "./checks/redeployed.js";
 import { sessions } from "./checks/sessions.js";
 import { sshAddress } from "./checks/ssh-address.js";
 import { unloadedLines } from "./checks/unloaded-lines.js";
@@ -55,6 +56,7 @@ export const CHECKS: readonly PreflightRule[] = [
   etcdMembers,
   etcdSnapshot,
   evictedPods,
+  redeployed,
   newAddress,
   virtualAddress,
   reboots,

@@ -85,7 +85,8 @@ export function findBootBatch({ plan, states }: ReadyPlan, host: HostId): Pick<T
   return { turn: { servers: listServers(cluster, end), members: findEtcdMembers(cluster, end), restarts } };
 }
 
-function listServers({ servers }: Cluster, state: Snapshot): ClusterBatch["servers"] {
+/** The servers of a cluster whose unit is known. */
+export function listServers({ servers }: Cluster, state: Snapshot): ClusterBatch["servers"] {
   return servers.flatMap(({ host }) => {
     const unit = state.hosts.get(host)?.owners?.service ?? null;
     return unit === null ? [] : [{ host, unit }];

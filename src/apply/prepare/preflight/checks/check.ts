@@ -10,6 +10,7 @@ import type { SshReach } from "#hosts/transport/index.js";
 import type { Cluster, Fleet, HostId, HostReach, Result, Snapshot } from "#model/index.js";
 import type { GuardedStep, PeerInUse } from "#plan/file/index.js";
 import type { TakenAddress } from "../../addresses/list-new-addresses.js";
+import type { ReplacedObjects } from "../../program/replaced-objects.js";
 
 /** The input of the preflight checks. */
 export interface PreflightContext {
@@ -38,6 +39,8 @@ export interface PreflightContext {
   readonly newAddresses?: readonly TakenAddress[];
   /** Missing: none. */
   readonly peersInUse?: readonly PeerInUse[];
+  /** Missing: none. */
+  readonly replacedObjects?: readonly ReplacedObjects[];
   /** What the run does to the connections that the hosts have now. Missing if they were not read, as for a fix. */
   readonly ofConnections?: readonly PreflightFinding[] | undefined;
   /** Missing: no host reloads its config files. */

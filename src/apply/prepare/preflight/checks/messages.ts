@@ -1,5 +1,5 @@
 import { RECORD_STATES, type RecordState } from "#apply/engine/index.js";
-import { plural, quoted, quotedAnd } from "#model/text/index.js";
+import { fewQuoted, plural, quoted, quotedAnd } from "#model/text/index.js";
 
 /** The messages of the pre-flight checks. Those that start in lower case follow "On HOSTS:". */
 export const say = {
@@ -122,6 +122,20 @@ export const say = {
   losesData: (pod: string, node: string): string =>
     `The run evicts \`${pod}\` from \`${node}\`. The data in its \`emptyDir\` would be lost.`,
   losesDataHint: "Save that data, or move the pod first.",
+  manifestApplied: (program: string, path: string, objects: readonly string[]): string =>
+    `${program} applies \`${path}\` at each start, which would undo the change of ${fewQuoted(objects)}.`,
+  skipManifest: (path: string): string =>
+    `Create an empty \`${path}.skip\` there. After the run, make the same change in the manifest, and remove that file.`,
+  manifestSkipped: (program: string, path: string, objects: readonly string[]): string =>
+    `${program} skips \`${path}\`, which has deployed ${fewQuoted(objects)}.`,
+  manifestSkippedHint: "Make the same change in it before you remove its `.skip` file.",
+  chartInstalled: (program: string, chart: string, objects: readonly string[]): string =>
+    `${program} installs the HelmChart \`${chart}\` again after an upgrade or an edit, which would undo the change of ${fewQuoted(objects)}.`,
+  pauseChart: (namespace: string, name: string): string =>
+    `Run \`kubectl -n ${namespace} annotate helmchart ${name} helmcharts.helm.cattle.io/unmanaged=true\`. After the run, make the same change in its values or its HelmChartConfig, and remove the annotation.`,
+  chartUnmanaged: (program: string, chart: string, objects: readonly string[]): string =>
+    `${program} leaves the HelmChart \`${chart}\` alone, which has deployed ${fewQuoted(objects)}.`,
+  chartUnmanagedHint: "Make the same change in its values before you remove its annotation `unmanaged`.",
   noClusterEtcd: "No cluster has more than one server.",
   noAddress: "No cluster has a virtual address.",
   holders: (address: string, found: string): string =>
