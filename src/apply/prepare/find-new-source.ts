@@ -1,4 +1,4 @@
-import type { LikelyCause } from "#apply/engine/index.js";
+import type { LikelyCause, RunProgram } from "#apply/engine/index.js";
 import {
   distinctBy,
   type Host,
@@ -12,6 +12,16 @@ import { familyOf, formatIp, type Ip, parseIp } from "#model/ip/index.js";
 import { type Cell, readCellTarget } from "#model/probes/index.js";
 import { fewQuoted } from "#model/text/index.js";
 import { compileHost, routeOutput } from "#simulate/dataplane/index.js";
+import { nameOfCell } from "./program/gates.js";
+
+/** A run whose gate has failed. `states` has the network before the first phase, and after each. */
+interface FailedGate {
+  readonly program: Pick<RunProgram, "baseline" | "passedBefore"> & {
+    readonly phases: readonly { readonly expected: readonly Cell[] }[];
+  };
+  readonly states: readonly Snapshot[];
+  readonly phase: number;
+}
 
 interface NewSource {
   readonly cell: Cell;
@@ -20,15 +30,19 @@ interface NewSource {
 }
 
 /**
- * Explains lost probes by their new source address, if each has one and goes to a machine without a login. The exports of a NAS or the
- * rules of a firewall may name the old address, and no host's state shows that.
+ * Explains lost probes by their new source address, if each has got one since it last worked, and goes to a machine without a login. The
+ * exports of a NAS or the rules of a firewall may name the old address, and no host's state shows that.
  */
-export function findNewSource(lost: readonly Cell[], before: Snapshot, after: Snapshot): LikelyCause | null {
+export function findNewSource(lost: readonly Cell[], gate: FailedGate): LikelyCause | null {
+  const after = gate.states[gate.phase];
+  if (after === undefined) return null;
   const found: NewSource[] = [];
   for (const cell of lost) {
     const ip = parseIp(readCellTarget(cell.to).address);
     if (ip === null || after.hosts.values().some((host) => !isDevice(host) && holdsIp(host, ip))) return null;
-    const [oldIp, newIp] = [before, after].map(({ hosts }) => sourceOf(hosts.get(cell.from), ip));
+    const [oldIp, newIp] = [findLastWorking(cell, gate), after].map((state) =>
+      sourceOf(state?.hosts.get(cell.from), ip),
+    );
     if (!oldIp || !newIp || oldIp === newIp) return null;
     found.push({ cell, oldIp, newIp });
   }
@@ -47,6 +61,16 @@ export function findNewSource(lost: readonly Cell[], before: Snapshot, after: Sn
       text: `no answer from ${cell.to} to ${newIp}`,
     })),
   };
+}
+
+/** The network in which a probe last passed, if it ever did. */
+function findLastWorking(cell: Cell, { program, states, phase }: FailedGate): Snapshot | undefined {
+  const name = nameOfCell(cell);
+  const gates = [program.baseline, ...program.phases.map(({ expected }) => expected)].slice(0, phase);
+  const last = gates.findLastIndex((cells) =>
+    cells.some((each) => each.expected === "delivered" && nameOfCell(each) === name),
+  );
+  return last < 0 && program.passedBefore?.includes(name) ? states[0] : states[last];
 }
 
 function sourceOf(host: Host | undefined, to: Ip): string | null {

@@ -94,7 +94,7 @@ function diagnose(run: ObservedRun, { phase, readings, collected }: Evidence): L
   const { states } = replayWhole(read, "");
   const planned = states[phase];
   const lost = readings.filter(isLoss).map(({ cell }) => cell);
-  const moved = planned && findNewSource(lost, states[0], planned);
+  const moved = findNewSource(lost, { program: run.program, states, phase });
   if (moved) return moved;
   const snapshot = planned && readOver(planned, [...collected.files], planned.segments);
   if (!snapshot) return null;
