@@ -69,8 +69,8 @@ const FORMATS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   },
   "0.5.0": {
     plan: "ab4d33763ab6",
-    run: "d8454b1b40fa",
-    copy: "25ec1604b919",
+    run: "1bd598fa5b7f",
+    copy: "69461f9a3dae",
     rollback: "9c00b19f3286",
     watch: "dd6a358e8570",
     snapshot: "531fa2e47e63",

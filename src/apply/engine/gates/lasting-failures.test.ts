@@ -96,7 +96,19 @@ scenes(
       },
       LATE,
     ],
-    "does not wait for DNS without one": [failing([], DNS), EARLY],
+    "waits for a VPN that takes 20 s to find its peer": [
+      {
+        ...failing([], cell("100.64.0.2"), cell(nameTarget("dns-server", "100.64.0.53"))),
+        program: { tunnelled: ["100.64.0.0/10"] },
+        probes: lostFor(8),
+      },
+      { result: true },
+    ],
+    "does not wait for it if a probe outside the tunnel fails": [
+      { ...failing([], cell("100.64.0.2"), PING), program: { tunnelled: ["100.64.0.0/10"] } },
+      EARLY,
+    ],
+    "does not wait for DNS without an election": [failing([], DNS), EARLY],
     "waits for as long as the operator has said": [
       { ...failing([], PING), policy: { gateSeconds: 120 } },
       LATE,

@@ -4,6 +4,7 @@ import {
   type CellReading,
   isOfHolder,
   readCellTarget,
+  readNamedTarget,
   readWorkloadTarget,
 } from "#model/probes/index.js";
 import type { Awaited } from "../terms/awaited.js";
@@ -23,6 +24,9 @@ const AFTER_EARLIER_PHASE_MS = 60_000;
 
 /** A holder can fail over at any moment, whatever the phase does. */
 const ELECTION: Awaited = { kind: "election", hosts: [] };
+
+/** Any change on the way to its peer can make a VPN look for another path. WireGuard tries again after 15 s, and others take longer. */
+const TUNNEL: Awaited = { kind: "tunnel", hosts: [] };
 
 /** What the failures so far mean for a gate. */
 export type Outlook =
@@ -66,7 +70,8 @@ export function watchFailures(program: RunProgram, phase: RunPhase, nowMs: numbe
   };
 }
 
-function buildFinder({ phases, movingAddresses, elected = [] }: RunProgram, phase: RunPhase): FindAwaited {
+function buildFinder(program: RunProgram, phase: RunPhase): FindAwaited {
+  const { phases, movingAddresses, elected = [], tunnelled = [] } = program;
   const own = phase.awaited ?? [];
   const earlier = phases
     .flatMap(({ number, awaited = [] }) => (number < phase.number ? awaited : []))
@@ -84,20 +89,26 @@ function buildFinder({ phases, movingAddresses, elected = [] }: RunProgram, phas
       ...earlier.filter(({ podNetworks }) => isRecent || podNetworks !== undefined),
       ...(failing.some(isElected) ? [{ ...ELECTION, podNetworks: [] }] : []),
     ];
-    return failing.map((cell) =>
-      isElected(cell)
-        ? ELECTION
-        : pending.find(
-            ({ podNetworks }) => podNetworks === undefined || mayNeedCluster(cell, podNetworks, peers),
-          ),
-    );
+    return failing.map((cell) => {
+      if (isElected(cell)) return ELECTION;
+      const found = pending.find(
+        ({ podNetworks }) => podNetworks === undefined || mayNeedCluster(cell, podNetworks, peers),
+      );
+      return found ?? (goesInto(cell, tunnelled) ? TUNNEL : undefined);
+    });
   };
 }
 
 /** Pings of hosts and connections to peers in use do without the cluster. Any other probe may need it: even a DNS server can be a pod. */
-function mayNeedCluster({ to }: Cell, podNetworks: readonly string[], peers: ReadonlySet<string>): boolean {
-  const { address, probe } = readCellTarget(to);
-  const ip = parseIp(address);
-  if (ip === null || (probe.kind === "tcp" && !peers.has(to))) return true;
-  return podNetworks.flatMap((text) => parseIpPrefix(text) ?? []).some((network) => contains(network, ip));
+function mayNeedCluster(cell: Cell, podNetworks: readonly string[], peers: ReadonlySet<string>): boolean {
+  const { address, probe } = readCellTarget(cell.to);
+  if (parseIp(address) === null || (probe.kind === "tcp" && !peers.has(cell.to))) return true;
+  return goesInto(cell, podNetworks);
+}
+
+function goesInto({ to }: Cell, networks: readonly string[]): boolean {
+  const ip = parseIp(readCellTarget(readNamedTarget(to)?.subject ?? to).address);
+  return (
+    ip !== null && networks.flatMap((text) => parseIpPrefix(text) ?? []).some((each) => contains(each, ip))
+  );
 }

@@ -208,6 +208,7 @@ const program = z.object({
   movingAddresses: z.array(z.string()),
   elected: z.array(z.object({ hosts: z.array(host), addresses: strings })).exactOptional(),
   podNetworks: strings.exactOptional(),
+  tunnelled: strings.exactOptional(),
   tightClusters: strings.exactOptional(),
   quorums: z.array(quorum).exactOptional(),
   haHosts: z.array(host).exactOptional(),

@@ -9,6 +9,7 @@ export const AWAITED_KINDS = [
   "pod-network",
   "lease",
   "election",
+  "tunnel",
   "routing-daemon",
   "manual-step",
   "arp-entry",

@@ -203,6 +203,8 @@ export interface RunProgram {
   readonly elected?: readonly ElectedOn[];
   /** Networks of pods whose routes flannel moves while the run goes on: no record holds them. Missing: nothing restarts. */
   readonly podNetworks?: readonly string[];
+  /** The networks that hosts reach through a VPN. Missing: none. */
+  readonly tunnelled?: readonly string[];
   /** Clusters that lose quorum if another member fails while one is down; missing: none. */
   readonly tightClusters?: readonly string[];
   /** The corosync and Ceph clusters that answered before the run; missing: none. */

@@ -6,6 +6,7 @@ const WORDS: Readonly<Record<Awaited["kind"], (hosts: string) => string>> = {
   "pod-network": (hosts) => `the pod network to follow ${hosts}`,
   lease: (hosts) => `a DHCP lease on ${hosts}`,
   election: () => "the election of an address's holder",
+  tunnel: () => "a VPN to find its peer again",
   "routing-daemon": (hosts) => `BGP or another routing protocol to follow ${hosts}`,
   "manual-step": (hosts) => `the manual step for ${hosts} to take effect`,
   "arp-entry": (hosts) => `old ARP entries to expire for an address that moved to ${hosts}`,

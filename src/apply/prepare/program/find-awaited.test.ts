@@ -4,7 +4,7 @@ import type { PlanFile } from "#plan/file/index.js";
 import { buildSnapshot, type HostSketch } from "../../../../test/builders/fleet-builder.js";
 import { activationBy, PLAN_FIX } from "../../../../test/run/run-parts.js";
 import { clusterOf, programOf, readyBetween } from "../../../../test/run/sketched-run.js";
-import { withAwaited } from "./find-awaited.js";
+import { withAwaited, withTunnelled } from "./find-awaited.js";
 
 const at = (...addresses: string[]): HostSketch => ({ links: { e0: { on: "lan", addresses } } });
 const USUAL = { a: at("10.0.0.1/24"), b: at("10.0.0.2/24") };
@@ -64,10 +64,12 @@ describe("The gates of a run wait", () => {
   });
 
   it.each([
-    ["netplan", ["activation a"]],
-    ["nftables", []],
-  ] as const)("after an activation of %s for %j", (tool, expected) => {
-    const ready = plan(ROUTED);
+    ["netplan", "a", ["activation a"]],
+    ["nftables", "a", []],
+    ["firewalld", "a", ["pod-network a"]],
+    ["firewalld", "b", []],
+  ] as const)("after an activation of %s on `a`, if the node is `%s`, for %j", (tool, node, expected) => {
+    const ready = plan(ROUTED, {}, { clusters: [clusterOf([node], [])] });
     const program = programOf(ready);
     const guarded = { files: [], activations: [activationBy(tool)], checks: [], timeoutSeconds: 60 };
     const phases = program.phases.map((phase) => ({
@@ -76,4 +78,14 @@ describe("The gates of a run wait", () => {
     }));
     expect(listAwaited(withAwaited({ ...program, phases }, ready))).toEqual(expected);
   });
+});
+
+it.each([
+  ["tailscale0", ["100.64.0.1/32", "100.64.0.2/32"]],
+  ["flannel-wg", undefined],
+  ["e1", undefined],
+])("The networks behind `%s` that a VPN may have to find again are %j", (link, expected) => {
+  const links = { ...USUAL.a.links, [link]: { addresses: ["100.64.0.1/32"] } };
+  const live = buildSnapshot({ a: { links, routes: [`100.64.0.2/32 dev ${link} table 52`] } });
+  expect(withTunnelled(programOf(plan(ROUTED)), [live]).tunnelled).toEqual(expected);
 });

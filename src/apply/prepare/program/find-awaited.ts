@@ -5,8 +5,18 @@ import {
   type RunPhase,
   type RunProgram,
 } from "#apply/engine/index.js";
-import { type Activation, type Host, type HostId, hostId, type Operation, viewOf } from "#model/index.js";
-import { FAMILIES, type Ip } from "#model/ip/index.js";
+import {
+  type Activation,
+  type Host,
+  type HostId,
+  hostId,
+  networkOf,
+  type Operation,
+  ownerOfLink,
+  type Snapshot,
+  viewOf,
+} from "#model/index.js";
+import { FAMILIES, formatPrefix, type Ip, isLinkLocalIp } from "#model/ip/index.js";
 import { listLearnedHops, runsRoutingDaemon } from "#model/pools/index.js";
 import type { RunStep } from "#plan/file/index.js";
 import { findEffects, type Interruption, listPhases } from "#plan/story/index.js";
@@ -64,7 +74,7 @@ export function withAwaited(program: RunProgram, ready: ReadyPlan): RunProgram {
       ...interruptions.map(({ host, of }) => on(host, ENDS_GAP[of])),
       ...steps.flatMap((step) => listOfStep(step, uses).map((kind) => on(step.host, kind))),
       ...phase.steps.map((step) =>
-        on(step.host, program.fix === undefined ? findOfActivation(step) : "repair"),
+        on(step.host, program.fix === undefined ? findOfActivation(step, uses) : "repair"),
       ),
       ...listManual(phase).map((host) => on(host, "manual-step")),
     ];
@@ -76,6 +86,20 @@ export function withAwaited(program: RunProgram, ready: ReadyPlan): RunProgram {
     return { ...phase, awaited };
   });
   return { ...program, phases };
+}
+
+/** Notes the networks behind the VPNs in any of these states. Config files show none of a mesh VPN, so one state must be the live one. */
+export function withTunnelled(program: RunProgram, states: readonly Snapshot[]): RunProgram {
+  const hosts = [...new Set(states.flatMap((state) => [...state.hosts.values()]))];
+  const networks = hosts.flatMap(viewsOf).flatMap(({ links, addresses, routes }) => {
+    const tunnels = new Set(links.flatMap((link) => (ownerOfLink(link) === "VPN" ? link.name : [])));
+    return [
+      ...addresses.flatMap((address) => (tunnels.has(address.link) ? networkOf(address) : [])),
+      ...routes.flatMap(({ link, destination }) => (link !== null && tunnels.has(link) ? destination : [])),
+    ];
+  });
+  const tunnelled = [...new Set(networks.filter(({ address }) => !isLinkLocalIp(address)).map(formatPrefix))];
+  return tunnelled.length === 0 ? program : { ...program, tunnelled };
 }
 
 function on(host: string, kind: Kind | null): { readonly host: HostId; readonly kind: Kind | null } {
@@ -134,14 +158,16 @@ function listOfRemoval(ip: Ip, { id }: Host, { nodes, speakers }: AddressUses): 
   return speakers.has(ip) ? [...kinds, "routing-daemon"] : kinds;
 }
 
-function findOfActivation({ guarded }: HostStep): Kind | null {
-  return guarded?.activations.some(({ tool }) => !IMMEDIATE.has(tool)) ? "activation" : null;
+function findOfActivation({ host, guarded }: HostStep, { nodes }: AddressUses): Kind | null {
+  const tools = guarded?.activations.map(({ tool }) => tool) ?? [];
+  if (tools.some((tool) => !IMMEDIATE.has(tool))) return "activation";
+  // Its reload can empty iptables. kube-proxy looks for its rules every 30 s, and then writes them again.
+  return tools.includes("firewalld") && nodes.has(host) ? "pod-network" : null;
 }
 
-function listManual({ handwork, steps, switchTests = [] }: RunPhase): readonly HostId[] {
+function listManual({ handwork, steps }: RunPhase): readonly HostId[] {
   return [
     ...(handwork?.hosts ?? []),
     ...steps.flatMap(({ host, atSwitch }) => (atSwitch === undefined ? [] : host)),
-    ...switchTests.flatMap(({ ports }) => ports.map(({ host }) => hostId(host))),
   ];
 }
