@@ -75,7 +75,7 @@ export const OF_DHCP: KnownOptions = {
   isPartial: true,
   sections: bySection({
     dhcp: `interface ignore start limit netmask leasetime networkid tag instance master router dhcp_option dhcp_option_force
-      dhcpv4 dhcpv6 dhcpv6_na dhcpv6_pd dynamicdhcp dynamicdhcpv4 dynamicdhcpv6`,
+      dhcpv4 dhcpv6 dhcpv6_na dhcpv6_pd dhcpv6_raw dynamicdhcp dynamicdhcpv4 dynamicdhcpv6`,
     host: "name ip mac tag match_tag enable networkid instance leasetime dhcp_option dhcp_option_force",
     domain: "name ip",
     cname: "cname target",

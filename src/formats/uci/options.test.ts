@@ -33,6 +33,7 @@ it.each([
   ["network", "route", "comment"],
   ["firewall", "rule", "_name"],
   ["dhcp", "dhcp", "ra_flags"],
+  ["dhcp", "dhcp", "dhcpv6_raw"],
   ["dhcp", "dnsmasq", "localservice"],
 ])(
   "says nothing of a note, or of an option that is not read, in %s, section %s: %s",
