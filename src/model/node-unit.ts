@@ -29,8 +29,11 @@ export function chooseUnit(units: readonly string[], usual: string | null): stri
 }
 
 /** The host's unit of k3s, if that has none of the usual names. */
-export function findRenamedUnit(host: Pick<FleetHost, "configuration">): string | undefined {
-  return listK3sUnits(host).find((unit) => !servicesOf("k3s").includes(unit));
+export function findRenamedUnit(
+  host: Pick<FleetHost, "configuration">,
+  k3s?: K3sConfiguration | null,
+): string | undefined {
+  return listK3sUnits(host, k3s).find((unit) => !servicesOf("k3s").includes(unit));
 }
 
 /** A command of `sh` that prints the names of such units on a host. A unit that runs another subcommand, such as a backup, is none. */

@@ -17,6 +17,9 @@ export interface FileText {
 /** For drop-ins, also hidden ones, k3s accepts both extensions in any case; pkg/configfilearg/parser.go (dotDFiles). */
 const YAML = /\.ya?ml$/i;
 
+/** A unit beside that of the node may run another subcommand, such as a backup. */
+const STARTS_NODE = /^\s*ExecStart\s*=\s*\S+[\s\\]+["']?(?:server|agent)\b/m;
+
 const UNIT_BELOW_ROOT = /^(|.*?\/)(?:etc|lib|usr\/lib|usr\/local\/lib)\/systemd\/system\/[^/]+$/;
 
 /** Finds the files that belong to a path by name; a file of unknown kind is identified by its content. */
@@ -28,7 +31,8 @@ export function findFiles(tree: ConfigurationTree, path: string): FoundFiles {
   const files = tree.list(path).map((file) => ({ file, name: nameBelow(folder, file) }));
   const named = (pattern: RegExp): readonly string[] =>
     files.filter(({ name }) => pattern.test(name)).map(({ file }) => file);
-  const [unit] = named(new RegExp(String.raw`^${NODE_PROGRAM_PATTERN}[^/]*\.service$`));
+  const units = named(new RegExp(String.raw`^${NODE_PROGRAM_PATTERN}[^/]*\.service$`));
+  const unit = units.find((file) => STARTS_NODE.test(tree.read(file) ?? "")) ?? units[0];
   return {
     yaml: [
       ...named(/^config\.yaml$/),

@@ -143,6 +143,7 @@ function buildStep(
     files,
     switchesSystem: modules.length > 0,
     restarts: findNodeRestart(host.id, proved, after),
+    k3s: before.configurations.get(host.id)?.k3s ?? null,
     requested: [...(served.length > 0 ? [RESTART_DNSMASQ] : []), ...(asked?.activations ?? [])],
   });
   if (!activations.ok) return err({ message: activations.error, hint: OWN_COMMANDS });

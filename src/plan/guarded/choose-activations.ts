@@ -5,6 +5,7 @@ import {
   err,
   type FleetHost,
   findRenamedUnit,
+  type K3sConfiguration,
   type NodeProgram,
   ok,
   type RequestedFile,
@@ -17,6 +18,8 @@ interface HostWork {
   readonly switchesSystem: boolean;
   /** The program that must restart once the network has changed, or null. */
   readonly restarts: NodeProgram | null;
+  /** What was read of its node's files. */
+  readonly k3s: K3sConfiguration | null;
   /** Those that no path implies, such as the change file's. */
   readonly requested: readonly Activation[];
 }
@@ -24,7 +27,7 @@ interface HostWork {
 /** A host's activations: its system, the known tools, the operator's commands, and last its node, which needs all of those. */
 export function chooseActivations(
   host: FleetHost,
-  { files, switchesSystem, restarts, requested }: HostWork,
+  { files, switchesSystem, restarts, k3s, requested }: HostWork,
 ): Result<Activation[], string> {
   const changed = files
     .filter(({ hasCommand }) => hasCommand !== true)
@@ -40,7 +43,7 @@ export function chooseActivations(
       : [{ at: `${DISTRIBUTIONS[restarts].configDir}/config.yaml`, before: "", after: "" }];
   const { activations, problems } = findActivations({
     os: host.os,
-    unit: findRenamedUnit(host),
+    unit: findRenamedUnit(host, k3s),
     files: [...changed, ...ofNode],
   });
   if (problems[0] !== undefined) return err(problems[0]);

@@ -61,7 +61,8 @@ describe("The run for nodes whose units have other names", () => {
       .replace("{ k3s: s1.yaml }", "{ k3s: s1/k3s-main.service }, $&")
       .replace("{ k3s: a1.yaml }", "{ k3s: a1/units }, $&");
     const units = { "s1/k3s-main.service": unit("server"), "a1/units/k3s-node.service": unit("agent") };
-    return { ...files, ...units, "pointsman.yaml": fleet };
+    const backup = { "a1/units/k3s-backup.service": unit("etcd-snapshot save") };
+    return { ...files, ...backup, ...units, "pointsman.yaml": fleet };
   };
 
   it("restarts those units", () => {
@@ -71,6 +72,22 @@ describe("The run for nodes whose units have other names", () => {
       ),
     );
     expect([...new Set(commands)].toSorted()).toEqual(["a1 k3s-node", "s1 k3s-main", "s2 k3s", "s3 k3s"]);
+  });
+
+  it("looks for those units in a guarded step", () => {
+    const entry = "{ hosts: [s1, a1], files: [{ from: r.yaml, to: /etc/rancher/k3s/registries.yaml }] }";
+    const files = {
+      ...filesFor(""),
+      "r.yaml": "mirrors: {}\n",
+      "change.yaml": `version: 1\nchanges:\n  - ${entry}\n`,
+    };
+    const planned = planChangeFile(files);
+    if (typeof planned === "string") throw new Error(planned);
+    const steps = planned.file?.guarded?.batches.flat() ?? [];
+    expect(Object.fromEntries(steps.map(({ host, activations }) => [host, activations[0]?.save]))).toEqual({
+      s1: expect.stringContaining(" k3s-main "),
+      a1: expect.stringContaining(" k3s-node "),
+    });
   });
 
   it("stops those units for a full stop", () => {
