@@ -6,15 +6,15 @@ kube() {
   unit=$3 brand=${3%%-*} what=$4 limit=10
   shift 4
   case $what:$# in
-    started:0 | proxy:0 | restart:1 | disconnect:1 | nodes:0 | pods:[01] | evict:3 | cordon:1 | uncordon:1 | snapshot:1 | admit:* | deployers:1 | charts:0 | manifests:0) ;;
-    *) usage 'expected started, proxy, restart START, disconnect ADDRESS, nodes, pods [NAMESPACE], evict NAMESPACE POD UID, cordon NODE, uncordon NODE, admit [CIDR...], deployers RESOURCE, charts or manifests' ;;
+    started:0 | proxy:0 | restart:1 | disconnect:1 | nodes:0 | pods:[01] | pods-on:[01] | evict:3 | cordon:1 | uncordon:1 | snapshot:1 | admit:* | deployers:1 | charts:0 | manifests:0) ;;
+    *) usage 'expected started, proxy, restart START, disconnect ADDRESS, nodes, pods [NAMESPACE], pods-on [NODE], evict NAMESPACE POD UID, cordon NODE, uncordon NODE, admit [CIDR...], deployers RESOURCE, charts or manifests' ;;
   esac
   for word; do
     case $what in disconnect | admit) continue ;; esac
     case $word in '' | [.-]* | *[!a-z0-9.-]*) usage "expected a name of lower-case letters, digits, \`.\` and \`-\`, found \`$word\`" ;; esac
   done
   case $what in started | proxy | restart | disconnect | snapshot | manifests) ;; *) find_kubectl || { say absent && return; } ;; esac
-  "kube_$what" "$@"
+  if [ "$what" = pods-on ]; then list_pods -A "--field-selector=spec.nodeName=${1:-}"; else "kube_$what" "$@"; fi
 }
 # Finds the client for the unit's own cluster, ignoring the environment. If a kubeconfig exists, a missing client is an error.
 find_kubectl() {
@@ -83,7 +83,11 @@ kube_nodes() {
   kube_list endpoints '.endpoints[*].addresses[*]' endpointslices.discovery.k8s.io -n default -l kubernetes.io/service-name=kubernetes
 }
 kube_pods() {
-  if [ $# = 0 ]; then set -- -A; else set -- -n "$1"; fi
+  if [ $# = 0 ]; then list_pods -A; else list_pods -n "$1"; fi
+}
+# The words choose the pods. Those that are not scheduled yet have an empty `spec.nodeName`.
+list_pods() {
+  local at from
   at='.metadata.ownerReferences[?(@.controller==true)]' from='env[*].valueFrom.fieldRef.fieldPath'
   kube_list pod ".metadata.namespace .metadata.name .metadata.uid .spec.nodeName .status.phase .status.conditions[?(@.type==\"Ready\")].status
     .metadata.deletionTimestamp .spec.hostNetwork .status.podIPs[*].ip $at.kind $at.uid .metadata.annotations.kubernetes\\.io/config\\.mirror

@@ -97,6 +97,11 @@ export class FakeCluster {
     if (what === "nodes")
       return `${this.nodes.map(nodeRows).join("")}endpoints\t${this.endpoints.join(" ")}\n`;
     if (what === "pods") return this.pods.map(podRow).join("");
+    if (what === "pods-on")
+      return this.pods
+        .filter(({ node }) => node === (first ?? ""))
+        .map(podRow)
+        .join("");
     if (what === "evict") return this.#evict(second ?? "");
     const change = what === "cordon" ? { unschedulable: "true", mark: run } : { unschedulable: "", mark: "" };
     Object.assign(this.nodes.find(({ name }) => name === first) ?? {}, change);

@@ -128,3 +128,6 @@ const POD = {
 export function pod(name: string, more: Partial<typeof POD> = {}, namespace = "ns"): string {
   return `pod\t${namespace}\t${name}\t${name}\t${Object.values({ ...POD, ...more }).join("\t")}\n`;
 }
+
+/** A pod that no node has taken. */
+export const WAITING = pod("dns", { node: "", phase: "Pending", ready: "" });

@@ -2,6 +2,7 @@ import { expect } from "vitest";
 import { type Scene, scenes } from "../../../test/rollout/scene.js";
 import {
   applied,
+  batch,
   CLAIMED,
   confirmed,
   DOWN,
@@ -9,8 +10,11 @@ import {
   gate,
   H2,
   ILL,
+  node,
   status,
+  stay,
   TAKEN,
+  WAITING,
 } from "../../../test/rollout/scene-parts.js";
 import { noRun, resumeRun } from "./resume.js";
 import { ABORTED } from "./rounds/halt.js";
@@ -37,6 +41,16 @@ scenes(
     "needs a journal": [
       { ports: { journal: { entries: () => [], append: async () => {} } } },
       { result: noRun() },
+    ],
+    "first lets pods return to a node that was drained for that phase, and waits for them": [
+      {
+        past: `${past}, cordoning`,
+        phases: [{}, { turns: [batch([stay("h1")])] }],
+        policy: { healthTimeoutSeconds: 10 },
+        answers: { nodes: [node("h1", { mark: "r" })], "pods-on": [WAITING] },
+        probes: ["lost", "delivered"],
+      },
+      { result: LEFT, journal: expect.stringContaining("uncordoned, matrix-at-resume") },
     ],
     "is left alone if it has ended": [
       { past: `${past}, unclaim`, ...ended(DONE) },

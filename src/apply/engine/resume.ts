@@ -16,6 +16,7 @@ import {
   type Standing,
   whereItStood,
 } from "./journal/where-it-stood.js";
+import { admitWaitingPods, hasCordoned } from "./kubernetes/drain-nodes.js";
 import type { RunPorts } from "./ports/ports.js";
 import { hasBegunBoots } from "./reboot/try-boots.js";
 import { noTrouble, rollBackPhase } from "./rollback/rollback.js";
@@ -168,12 +169,15 @@ async function beginAgain(run: RunContext, phase: RunPhase, stood: PhaseStanding
   return differs === null ? goForward(run, phase.number) : rollbackSteps(run, halt(differs));
 }
 
-/** Whether the network differs from what is expected before a phase. */
+/** Whether the network differs from what is expected before a phase. The earlier controller may have drained a node for what comes next. */
 async function differsFrom(run: RunContext, number: number, phase: RunPhase): Promise<string | null> {
+  const { phases, boots = [], policy } = run.program;
+  const next = phases.find((each) => each.number === number)?.turns ?? boots[0]?.turn ?? [];
+  for (const batch of [next].flat()) await admitWaitingPods(run, batch);
   const answer = await agreeOnce(run, {
     phase: number - 1,
     cells: expectedBefore(run, number),
-    withinSeconds: patienceOf(phase),
+    withinSeconds: Math.max(patienceOf(phase), hasCordoned(run) ? policy.healthTimeoutSeconds : 0),
     withQuorum: rulesOfRun(run.program).betweenPhases !== "stopped",
     endsOnAbort: true,
   });

@@ -1,6 +1,6 @@
 import { expect } from "vitest";
 import { scenes } from "../../../../test/rollout/scene.js";
-import { batch, DOWN } from "../../../../test/rollout/scene-parts.js";
+import { batch, DOWN, node, WAITING } from "../../../../test/rollout/scene-parts.js";
 import { inspectBatches } from "./inspect-batches.js";
 
 const phases = [{ turns: [{ ...batch([], ["h1", "h2"]), virtualAddress: "vip" }] }];
@@ -28,4 +28,21 @@ scenes(
   (run, phase) => inspectBatches(run, phase, "before"),
   { phases },
   { "may be anywhere": [{}, { result: [] }] },
+);
+
+scenes(
+  "After a phase, a drained node that a pod waits for",
+  (run, phase) => inspectBatches(run, phase, "after"),
+  {
+    phases: [{ turns: [batch()] }],
+    past: "cordoning",
+    answers: { nodes: [node("h1", { mark: "r" })], "pods-on": [WAITING] },
+  },
+  {
+    "is uncordoned": [{}, { result: [], journal: "uncordoned" }],
+    "stays cordoned until the cluster has arrived": [
+      { phases },
+      { result: [expect.any(String)], journal: "" },
+    ],
+  },
 );

@@ -1,3 +1,4 @@
+import { admitWaitingPods } from "../kubernetes/drain-nodes.js";
 import { inspectNodes } from "../kubernetes/inspect-nodes.js";
 import type { RunContext } from "../rounds/context.js";
 import { askEach, failuresOf } from "../rounds/round.js";
@@ -9,7 +10,7 @@ import { askNode } from "./node-report.js";
 
 /**
  * Lists the problems of etcd and of the restarting nodes before or after a phase; empty if there are none, or the phase has no restart
- * batch.
+ * batch. Drained nodes that have arrived get back the pods that wait for them, which the tests of the phase may need.
  */
 export async function inspectBatches(
   run: RunContext,
@@ -23,6 +24,9 @@ export async function inspectBatches(
     found.push(...(await inspectMembers(run, restartBatch, side)), ...nodes);
     // A misplaced address must not block the rollback.
     if (side === "after") found.push(...(await inspectHolders(run, restartBatch)));
+    const admitted =
+      side === "after" && found.length === 0 ? await admitWaitingPods(run, restartBatch) : null;
+    if (admitted?.ok === false) found.push(admitted.error);
   }
   return found;
 }

@@ -40,6 +40,16 @@ export async function askPods(
   return answer.ok ? ok(parsePods(answer.value)) : answer;
 }
 
+/** The pods of one node or, for null, those that wait for a node. The API server selects them, so the size of the cluster does not matter. */
+export async function askPodsOn(
+  run: RunContext,
+  restartBatch: ClusterBatch,
+  node: string | null,
+): Promise<Result<readonly KubePod[], string>> {
+  const answer = await askCluster(run, restartBatch, node === null ? ["pods-on"] : ["pods-on", node]);
+  return answer.ok ? ok(parsePods(answer.value)) : answer;
+}
+
 /** Sends a request to one server after the other until one carries it out; each request may be carried out twice. */
 export async function askCluster(
   run: RunContext,

@@ -2,11 +2,11 @@ import { err, ok, type Result } from "#model/index.js";
 import { isAborted, note, type RunContext, standingOf } from "../rounds/context.js";
 import { keepTrying, waitFor } from "../rounds/keep-trying.js";
 import type { ClusterBatch } from "../terms/cluster-batch.js";
-import { askCluster, askNodes, askPods } from "./ask-cluster.js";
+import { askCluster, askNodes, askPodsOn } from "./ask-cluster.js";
 import { evict, evictionSecondsOf, hasEnded } from "./evict.js";
 import { findNode } from "./find-node.js";
 import { messages } from "./messages.js";
-import type { KubeNode, KubePod } from "./parse-objects.js";
+import type { KubePod } from "./parse-objects.js";
 
 /** Noted before a node is cordoned: without it, a run has none to uncordon. */
 const CORDONING = "cordoning";
@@ -24,15 +24,22 @@ export async function drainNodes(run: RunContext, restartBatch: ClusterBatch): P
   const all = cluster.value?.nodes ?? [];
   const nodes = restartBatch.restarts.flatMap((restart) => findNode(all, restart) ?? []);
   if (nodes.length === 0) return null;
-  const first = await podsToEvict(run, restartBatch, nodes);
+  const names = nodes.map(({ name }) => name);
+  const first = await podsToEvict(run, restartBatch, names);
   if (!first.ok) return first.error;
+  run.cluster.podSeconds = evictionSecondsOf(run, first.value);
   for (const node of nodes.filter(({ isCordoned }) => !isCordoned)) {
     const why = await cordon(run, restartBatch, node.name);
     if (why !== null) return why;
   }
   // More pods may have arrived before the cordon.
-  const pods = await podsToEvict(run, restartBatch, nodes);
+  const pods = await podsToEvict(run, restartBatch, names);
   return pods.ok ? evictAll(run, restartBatch, pods.value) : pods.error;
+}
+
+/** Whether the run has ever begun to drain a node. */
+export function hasCordoned(run: RunContext): boolean {
+  return standingOf(run).notes.has(CORDONING);
 }
 
 /**
@@ -41,30 +48,81 @@ export async function drainNodes(run: RunContext, restartBatch: ClusterBatch): P
  * @returns null, or why one may still be cordoned.
  */
 export async function uncordonNodes(run: RunContext, restartBatch: ClusterBatch): Promise<string | null> {
-  if (!standingOf(run).notes.has(CORDONING)) return null;
+  if (!hasCordoned(run)) return null;
   return waitFor(run, "back", async () => {
-    const cluster = await askNodes(run, restartBatch);
-    if (!cluster.ok) return cluster.error;
-    const ours = (cluster.value?.nodes ?? []).filter(({ cordonedBy }) => cordonedBy === run.program.runId);
-    for (const { name } of ours) {
-      const answer = await askCluster(run, restartBatch, ["uncordon", name]);
-      if (!answer.ok) return messages.notUncordoned(name, answer.error);
-      await note(run, "uncordoned", name);
-    }
-    return null;
+    const ours = await findCordoned(run, restartBatch);
+    return ours.ok ? uncordon(run, restartBatch, ours.value) : ours.error;
   });
+}
+
+/**
+ * Comes before tests that a drained node must pass. A pod that no other node can take, such as CoreDNS on a single node or one with a local
+ * volume, would fail them whatever the network does. So the cordons of this run end early if any pod waits for a node.
+ *
+ * @returns whether a node stays cordoned.
+ */
+export async function admitWaitingPods(
+  run: RunContext,
+  restartBatch: ClusterBatch,
+): Promise<Result<boolean, string>> {
+  if (!hasCordoned(run)) return ok(false);
+  const ours = await findCordoned(run, restartBatch);
+  if (!ours.ok) return ours;
+  if (ours.value.length === 0) return ok(false);
+  const pods = await askPodsOn(run, restartBatch, null);
+  if (!pods.ok) return pods;
+  if (!pods.value.some(({ node, state }) => node === "" && state === "unready")) return ok(true);
+  const why = await uncordon(run, restartBatch, ours.value);
+  return why === null ? ok(false) : err(why);
+}
+
+async function findCordoned(
+  run: RunContext,
+  restartBatch: ClusterBatch,
+): Promise<Result<readonly string[], string>> {
+  const cluster = await askNodes(run, restartBatch);
+  if (!cluster.ok) return cluster;
+  const nodes = cluster.value?.nodes ?? [];
+  return ok(nodes.filter(({ cordonedBy }) => cordonedBy === run.program.runId).map(({ name }) => name));
+}
+
+async function uncordon(
+  run: RunContext,
+  restartBatch: ClusterBatch,
+  nodes: readonly string[],
+): Promise<string | null> {
+  for (const name of nodes) {
+    const answer = await askCluster(run, restartBatch, ["uncordon", name]);
+    if (!answer.ok) return messages.notUncordoned(name, answer.error);
+    await note(run, "uncordoned", name);
+  }
+  return null;
+}
+
+async function askPodsOfNodes(
+  run: RunContext,
+  restartBatch: ClusterBatch,
+  nodes: readonly string[],
+): Promise<Result<readonly KubePod[], string>> {
+  const found: KubePod[] = [];
+  for (const node of new Set(nodes)) {
+    const pods = await askPodsOn(run, restartBatch, node);
+    if (!pods.ok) return pods;
+    found.push(...pods.value.filter((pod) => pod.node === node));
+  }
+  return ok(found);
 }
 
 async function podsToEvict(
   run: RunContext,
   restartBatch: ClusterBatch,
-  nodes: readonly KubeNode[],
+  nodes: readonly string[],
 ): Promise<Result<readonly KubePod[], string>> {
-  const all = await keepTrying(run, "forward", () => askPods(run, restartBatch));
+  const all = await keepTrying(run, "forward", () => askPodsOfNodes(run, restartBatch, nodes));
   if (!all.ok) return all;
-  const pods = all.value
-    .filter((pod) => nodes.some(({ name }) => name === pod.node))
-    .filter((pod) => !hasEnded(pod) && !pod.isMirror && pod.controller?.kind !== "DaemonSet");
+  const pods = all.value.filter(
+    (pod) => !hasEnded(pod) && !pod.isMirror && pod.controller?.kind !== "DaemonSet",
+  );
   const orphans = pods.filter(({ controller, state }) => controller === null && state !== "leaving");
   return orphans.length === 0 ? ok(pods) : err(messages.noController(orphans));
 }
@@ -103,7 +161,11 @@ async function evictOnce(
   restartBatch: ClusterBatch,
   before: readonly KubePod[],
 ): Promise<Result<readonly KubePod[], string>> {
-  const all = await askPods(run, restartBatch);
+  const all = await askPodsOfNodes(
+    run,
+    restartBatch,
+    before.map(({ node }) => node),
+  );
   if (!all.ok) return all;
   const uids = new Set(before.map(({ uid }) => uid));
   const left = all.value.filter(({ uid }) => uids.has(uid));

@@ -14,7 +14,7 @@ import { sealEntry } from "../journal/chain.js";
 import type { NewJournalEntry } from "../journal/entry.js";
 import { append, closeRun, openRun, type RunContext } from "../rounds/context.js";
 import type { ClusterBatch } from "../terms/cluster-batch.js";
-import { askPods } from "./ask-cluster.js";
+import { askPods, askPodsOn } from "./ask-cluster.js";
 import { drainNodes, uncordonNodes } from "./drain-nodes.js";
 import { inspectNodes } from "./inspect-nodes.js";
 import { renewPods } from "./renew-pods.js";
@@ -249,6 +249,17 @@ describe("With the host program and a real API server,", () => {
     });
   });
 
+  it("only the pods of one node are listed, or those that wait for one", async () => {
+    await kubectl("run unplaced --image=none");
+    const nodesOn = async (node: string | null) => {
+      const pods = await askPodsOn(run, RESTART_BATCH, node);
+      return pods.ok && [...new Set(pods.value.map((each) => `${each.node}/${each.name === "unplaced"}`))];
+    };
+    expect(await nodesOn("one.example")).toEqual(["one.example/false"]);
+    expect(await nodesOn("two")).toEqual([]);
+    expect(await nodesOn(null)).toEqual(["/true"]);
+  });
+
   it("a server that rejects kubectl fails", async () => {
     expect(await kube(["run", "k3s", "nodes"], { ELSE: "--token=wrong" })).toMatch(
       /^4 why kubectl: .*logged in/,
@@ -268,6 +279,7 @@ describe("With the host program and a real API server,", () => {
     [["k3s", "delete", "web"]],
     [["k3s", "nodes", "wide"]],
     [["k3s", "pods", "--all-namespaces"]],
+    [["k3s", "pods-on", "one,status.phase=Failed"]],
     [["k3s", "cordon", "one two"]],
     [["k3s", "evict", "..", "web", "uid"]],
     [["k3s", "evict", "default", "web", 'a"b']],

@@ -1,6 +1,19 @@
 import { expect } from "vitest";
 import { scenes } from "../../../../test/rollout/scene.js";
-import { confirmed, H1, H2, ILL, LOST, REFUSED } from "../../../../test/rollout/scene-parts.js";
+import {
+  batch,
+  confirmed,
+  H1,
+  H2,
+  ILL,
+  LOST,
+  node,
+  pod,
+  REFUSED,
+  stay,
+  WAITING,
+  WELL,
+} from "../../../../test/rollout/scene-parts.js";
 import { giveUpBoots } from "./give-up-boots.js";
 import { tryBoots } from "./try-boots.js";
 
@@ -76,6 +89,77 @@ scenes(
         result: expect.objectContaining({ message: expect.stringContaining("`h1` was not rebooted") }),
         requests: "",
       },
+    ],
+  },
+);
+
+const [FREE, CORDONED] = [node("h1"), node("h1", { unschedulable: "true", mark: "r" })];
+const ONE_NODE = { boots: [{ host: H1, turn: batch([stay("h1")]) }] };
+const BEGUN = { past: `${confirmed(1)}, cordoning`, entries: [entry("h1", "begun")] };
+const PINNED = { nodes: [CORDONED, FREE], "pods-on": [WAITING] };
+
+scenes(
+  "The trial boot of a node",
+  tryBoots,
+  {
+    program: ONE_NODE,
+    policy: { rebootSeconds: 300, healthTimeoutSeconds: 10 },
+    past: confirmed(1),
+    answers: { "r start": [BACK], "r confirm": [KEPT] },
+  },
+  {
+    "is tested under the cordon if its pods run elsewhere": [
+      { ...BEGUN, answers: { nodes: [CORDONED] } },
+      { story: "probe m1, quorum, boot-passed, uncordoned" },
+    ],
+    "is tested once the pods that wait for it are back": [
+      { ...BEGUN, answers: PINNED, health: [ILL, WELL] },
+      { story: "uncordoned, health, health, probe m1, quorum, boot-passed" },
+    ],
+    "fails if they do not come back": [
+      { ...BEGUN, answers: PINNED, health: [ILL] },
+      { result: fault(expect.stringContaining("The tests failed")), data: [], seconds: 10 },
+    ],
+    "fails if they cannot be reached": [
+      { ...BEGUN, answers: PINNED, probes: ["lost"] },
+      { result: fault(expect.stringContaining("`h1` cannot reach `m1`")), data: [] },
+    ],
+    "gives a slow pod three times as long as it took before": [
+      {
+        answers: {
+          nodes: [FREE, CORDONED, FREE],
+          "pods-on h1": [
+            pod("db", { started: "2027-01-01T00:00:00Z", readySince: "2027-01-01T00:00:20Z" }),
+            "",
+          ],
+          "pods-on": [WAITING],
+        },
+        health: [WELL, ILL],
+      },
+      { result: fault(expect.stringContaining("gave up after 60 s")) },
+    ],
+    "leaves no pod waiting in the pause after a drain that has failed": [
+      {
+        answers: {
+          nodes: [FREE, CORDONED],
+          "pods-on h1": [pod("db")],
+          "pods-on": [WAITING],
+          evict: ["later"],
+        },
+      },
+      {
+        result: expect.objectContaining({ message: expect.stringContaining("disruption budget") }),
+        journal: "cordoning, cordoned, evicting, uncordoned",
+      },
+    ],
+    "keeps its cordon when a resumed run passes an earlier host": [
+      {
+        ...BEGUN,
+        program: { boots: [{ host: H2, turn: batch([stay("h2")]) }, ...ONE_NODE.boots] },
+        entries: [entry("h2", "passed"), entry("h1", "begun")],
+        answers: { nodes: [CORDONED] },
+      },
+      { story: "probe m1, quorum, boot-passed, uncordoned" },
     ],
   },
 );

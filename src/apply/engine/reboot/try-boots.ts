@@ -1,11 +1,11 @@
 import { err, type HostId, ok, type Result } from "#model/index.js";
 import { readHosts } from "../audit/read-hosts.js";
-import { awaitHealth } from "../gates/health.js";
+import { awaitHealth, findIllness } from "../gates/health.js";
 import { agreeOnce, patienceOf } from "../gates/measure.js";
-import { drainNodes, uncordonNodes } from "../kubernetes/drain-nodes.js";
+import { admitWaitingPods, drainNodes, hasCordoned, uncordonNodes } from "../kubernetes/drain-nodes.js";
 import { isAborted, note, type RunContext } from "../rounds/context.js";
 import { ABORTED, type Halt } from "../rounds/halt.js";
-import { keepTrying, waitForAll } from "../rounds/keep-trying.js";
+import { keepTrying, waitFor, waitForAll } from "../rounds/keep-trying.js";
 import { RunLeft } from "../rounds/stopped.js";
 import { rebootSecondsOf, type TrialBoot } from "../terms/trial-boot.js";
 import { askBoot, stepOfBoot } from "./ask-boot.js";
@@ -37,29 +37,39 @@ export function hasBegunBoots(run: RunContext): boolean {
  * @throws RunLeft if the cluster cannot spare the next host now, or the operator wants to stop.
  */
 export async function tryBoots(run: RunContext): Promise<Halt | null> {
-  for (const boot of run.program.boots ?? []) {
+  const { boots = [] } = run.program;
+  for (const [index, boot] of boots.entries()) {
     const { host, turn } = boot;
     if (stepOfBoot(run, host) === undefined) await begin(run, boot);
     if (isAborted(run)) return ABORTED;
     const fault = stepOfBoot(run, host) === "passed" ? null : await tryBoot(run, boot);
     if (fault !== null) return { why: fault, scope: "all" };
     await readHosts(run, [host], { next: () => "others" });
-    const cordoned = turn === undefined ? null : await uncordonNodes(run, turn);
+    // In a resumed run, the cordon may be that of a later host on trial.
+    const isPast = boots.slice(index + 1).some((later) => stepOfBoot(run, later.host) !== undefined);
+    const cordoned = turn === undefined || isPast ? null : await uncordonNodes(run, turn);
     if (cordoned !== null) throw new RunLeft(cordoned);
   }
   return null;
 }
 
-/** The change is complete and works, so an obstacle pauses the run and rolls nothing back. */
+/**
+ * The change is complete and works, so an obstacle pauses the run and rolls nothing back. A drain that has failed, or that an earlier
+ * controller has left, must not keep pods from running meanwhile.
+ */
 async function begin(run: RunContext, { host, turn }: TrialBoot): Promise<void> {
   const { quorums, control } = run.ports;
   if (control.wish() === "after-gate") throw new RunLeft(say.stopped(host));
+  if (turn !== undefined) await admitWaitingPods(run, turn);
   const obstacle =
     (await awaitHealth(run, "forward")) ??
     (await waitForAll(run, "forward", async () => quorums?.findFaults(run.program.phases.length) ?? [])) ??
     (turn === undefined ? null : await drainNodes(run, turn));
   if (isAborted(run)) return;
-  if (obstacle !== null) throw new RunLeft(say.notBegun(host, obstacle));
+  if (obstacle !== null) {
+    if (turn !== undefined) await admitWaitingPods(run, turn);
+    throw new RunLeft(say.notBegun(host, obstacle));
+  }
   await readHosts(run, [host], { next: () => "boot" });
   const begun = say.begun(host, rebootSecondsOf(run.program.policy));
   await note(run, "boot-begun", begun, { kind: "trial-boot", host, step: "begun" });
@@ -83,7 +93,7 @@ async function tryBoot(run: RunContext, boot: TrialBoot): Promise<string | null>
   const last = phases.at(-1);
   // A node has its routes to pods only once the cluster's programs run again.
   const withinSeconds = boot.turn === undefined ? patienceOf(last) : policy.healthTimeoutSeconds;
-  const fault = await awaitSameState(run, host, withinSeconds);
+  const fault = (await awaitSameState(run, host, withinSeconds)) ?? (await awaitOwnPods(run, boot));
   if (fault !== null) return fault;
   const cells = last?.expected ?? baseline;
   const ask = { phase: phases.length, cells, withinSeconds, withQuorum: true, endsOnAbort: false };
@@ -116,6 +126,20 @@ async function awaitSameState(run: RunContext, host: HostId, seconds: number): P
   };
   const compared = await keepTrying(run, "back", ask, seconds);
   return compared.ok ? compared.value : compared.error;
+}
+
+/** Pods that can run nowhere else return while the timer still runs, so that the tests cover them and a failure boots the old files. */
+async function awaitOwnPods(run: RunContext, { host, turn }: TrialBoot): Promise<string | null> {
+  if (turn === undefined || !hasCordoned(run)) return null;
+  const { policy } = run.program;
+  const ask = async (): Promise<string | null> => {
+    const isCordoned = await admitWaitingPods(run, turn);
+    if (!isCordoned.ok) return isCordoned.error;
+    return isCordoned.value ? null : findIllness(run);
+  };
+  const needed = Math.max(policy.healthTimeoutSeconds, run.cluster.podSeconds ?? 0);
+  const ill = await waitFor(run, "back", ask, Math.min(needed, rebootSecondsOf(policy)));
+  return ill === null ? null : say.testsFail(host, [ill]);
 }
 
 async function askToKeep(run: RunContext, host: HostId): Promise<Outcome> {

@@ -14,6 +14,7 @@ import {
   ROLL_BACK_ALL,
   type Standing,
 } from "../journal/where-it-stood.js";
+import { hasCordoned } from "../kubernetes/drain-nodes.js";
 import { giveUpBoots } from "../reboot/give-up-boots.js";
 import { giveBack, refuseRun, releaseRecord } from "../rounds/claims.js";
 import { append, endRun, isAborted, note, type RunContext, standingOf } from "../rounds/context.js";
@@ -204,8 +205,9 @@ async function measureOld(run: RunContext, { numbers, trouble }: Back): Promise<
   const lowest = numbers.at(-1) ?? 1;
   const phase = run.program.phases.find(({ number }) => number === lowest);
   const { gateSeconds, healthTimeoutSeconds } = run.program.policy;
-  // A short `--gate-timeout` ends a harm early. It must not hurry the recovery.
-  const patience = Math.max(patienceOf(phase), gateSeconds === undefined ? 0 : healthTimeoutSeconds);
+  // A short `--gate-timeout` ends a harm early. It must not hurry the recovery. After a drain, pods may still have to start.
+  const isSlow = gateSeconds !== undefined || hasCordoned(run);
+  const patience = Math.max(patienceOf(phase), isSlow ? healthTimeoutSeconds : 0);
   const answer = await agreeOnce(run, {
     phase: lowest - 1,
     cells: networkBefore(run, lowest),

@@ -26,6 +26,8 @@ export interface RunContext {
     lastServer: HostId | null;
     /** The heartbeat that each node had when the current start of its unit was first seen. */
     readonly firstSeen: Map<HostId, { readonly start: string; readonly heartbeat: string | null }>;
+    /** How long the pods of the last drain may take to be replaced. */
+    podSeconds?: number;
   };
 }
 
