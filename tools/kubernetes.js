@@ -5,21 +5,35 @@ import { ROOT } from "./spawn.js";
 /** Links to the lab's Kubernetes, for the tests that run an API server without a cluster. */
 const FOLDER = join(ROOT, "node_modules", ".cache", "pointsman", "kubernetes", "bin");
 
-/** Where a node has each program. The API server is only in its image. */
-const FOLDER_OF_PROGRAM = { kubectl: "usr/bin", "kube-apiserver": "var/lib/containerd" };
+/** Where a node has each program. Some are only in their images. */
+const PROGRAMS_IN = {
+  "usr/bin": ["kubectl"],
+  "usr/lib/cni": ["bridge", "host-local", "portmap"],
+  "var/lib/containerd": [
+    "kube-apiserver",
+    "kube-controller-manager",
+    "kube-scheduler",
+    "kube-proxy",
+    "coredns",
+  ],
+};
 
 /** Links to the Kubernetes in the lab's roots. */
 export async function installKubernetes() {
   const root = await buildRoots();
   mkdirSync(FOLDER, { recursive: true });
-  for (const [program, folder] of Object.entries(FOLDER_OF_PROGRAM)) {
+  for (const [folder, programs] of Object.entries(PROGRAMS_IN)) {
     const files = readdirSync(join(root, folder), { recursive: true, withFileTypes: true });
-    const file = files.find(({ name }) => name === program);
-    if (file === undefined) throw new Error(`\`${join(root, folder)}\` has no \`${program}\`.`);
-    // Another campaign may be using the link, or making it.
-    const link = join(FOLDER, `${program}.${process.pid}`);
-    symlinkSync(join(file.parentPath, program), link);
-    renameSync(link, join(FOLDER, program));
+    // A CNI plug-in must not hide iproute2's `bridge` on the PATH.
+    const prefix = folder === "usr/lib/cni" ? "cni-" : "";
+    for (const program of programs) {
+      const file = files.find(({ name }) => name === program);
+      if (file === undefined) throw new Error(`\`${join(root, folder)}\` has no \`${program}\`.`);
+      // Another campaign may be using the link, or making it.
+      const link = join(FOLDER, `${program}.${process.pid}`);
+      symlinkSync(join(file.parentPath, program), link);
+      renameSync(link, join(FOLDER, prefix + program));
+    }
   }
 }
 

@@ -3,13 +3,14 @@ import http.client
 import json
 import ssl
 import time
+from urllib.parse import urlencode
 
 import process
 from policies import PolicyController
 
 
 def report(node, lease, api):
-    """`api`: `address`, `token`, `heartbeatSeconds`, `cloudControllerSeconds` and `doesKubeProxyExit`."""
+    """`api`: `address`, `token`, `heartbeatSeconds`, `cloudControllerSeconds`, `doesKubeProxyExit`, `hasAddOns` and `deploySeconds`."""
     is_registered = is_filtering = False
     announced = announced_at(node)
     while True:
@@ -19,8 +20,7 @@ def report(node, lease, api):
             if not is_registered:
                 known = internal_address(client.apply(path, node_object(node, lease)))
                 if lease["api"]:
-                    slices = "/apis/discovery.k8s.io/v1/namespaces/default/endpointslices"
-                    client.apply(f"{slices}/kubernetes-{node.name}", endpoints(node))
+                    join_endpoints(client, node, api["hasAddOns"])
                 client.report_status(path, status(node, known or node.ip))
                 policies = PolicyController(known or node.ip)
                 is_registered = True
@@ -72,12 +72,21 @@ class Client:
     def get(self, path):
         return self._request("GET", path, "json", None)
 
+    def list(self, path, **selectors):
+        return self.get(f"{path}?{urlencode(selectors)}")["items"]
+
+    def delete(self, path, options):
+        return self._request("DELETE", path, "json", json.dumps(options))
+
+    def merge(self, path, body):
+        return self._patch(path, "merge-patch+json", body)
+
     def apply(self, path, body):
         return self._patch(f"{path}?fieldManager=standin-node&force=true", "apply-patch+yaml", body)
 
     def report_status(self, path, body):
         """An apply would refuse two addresses of one type."""
-        return self._patch(f"{path}/status", "merge-patch+json", body)
+        return self.merge(f"{path}/status", body)
 
     def _patch(self, path, kind, body):
         return self._request("PATCH", path, kind, json.dumps(body))
@@ -110,7 +119,7 @@ def node_object(node, lease):
         names = {"address": "public-ip", "address6": "public-ipv6"}
         annotations |= {f"flannel.alpha.coreos.com/{name}": lease[key] for key, name in names.items() if key in lease}
         annotations["flannel.alpha.coreos.com/backend-type"] = lease["backend"]
-    labels = {f"node-role.kubernetes.io/{role}": "true" for role in roles}
+    labels = {f"node-role.kubernetes.io/{role}": "true" for role in roles} | {"kubernetes.io/hostname": node.name}
     metadata = {"name": node.name, "labels": labels, "annotations": annotations}
     subnets = [lease.get("subnet" if family == 4 else "subnet6") for family in node.families]
     spec = {"podCIDR": subnets[0], "podCIDRs": subnets} if lease["backend"] else {}
@@ -121,7 +130,7 @@ def status(node, address):
     ready = {"type": "Ready", "status": "True", "reason": "KubeletReady", "lastHeartbeatTime": now()}
     addresses = [{"type": "InternalIP", "address": ip} for ip in (address, *node.ips[1:])]
     addresses.append({"type": "Hostname", "address": node.name})
-    state = {"conditions": [ready], "addresses": addresses}
+    state = {"conditions": [ready], "addresses": addresses, "capacity": {"pods": "110"}}
     return {"apiVersion": "v1", "kind": "Node", "metadata": {"name": node.name}, "status": state}
 
 
@@ -130,11 +139,15 @@ def heartbeat(node):
     return {"apiVersion": "coordination.k8s.io/v1", "kind": "Lease", "metadata": {"name": node.name}, "spec": spec}
 
 
-def endpoints(node):
-    """A slice for each server; real API servers share one."""
-    metadata = {"name": f"kubernetes-{node.name}", "labels": {"kubernetes.io/service-name": "kubernetes"}}
-    own = {"addressType": f"IPv{node.families[0]}", "endpoints": [{"addresses": [node.advertised]}]}
-    return {"apiVersion": "discovery.k8s.io/v1", "kind": "EndpointSlice", "metadata": metadata, **own}
+def join_endpoints(client, node, is_served):
+    """The servers share one slice, whose annotations say whose each address is. `is_served`: a kube-proxy leads to them."""
+    path = "/apis/discovery.k8s.io/v1/namespaces/default/endpointslices/kubernetes"
+    metadata = {"name": "kubernetes", "labels": {"kubernetes.io/service-name": "kubernetes"}}
+    own = {"addressType": f"IPv{node.families[0]}", "ports": [{"name": "https", "port": 6443}]}
+    client.apply(path, {"apiVersion": "discovery.k8s.io/v1", "kind": "EndpointSlice", "metadata": metadata, **own})
+    found = client.merge(path, {"metadata": {"annotations": {node.name: node.advertised}}})["metadata"]
+    ends = [{"addresses": [address], "conditions": {"ready": is_served}} for _, address in sorted(found["annotations"].items())]
+    client.merge(path, {"metadata": {"resourceVersion": found["resourceVersion"]}, "endpoints": ends})
 
 
 def now():

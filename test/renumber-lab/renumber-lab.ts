@@ -9,7 +9,7 @@ import { writeFiles } from "../cli/snapshot-files.js";
 import { type Ended, type Started, start } from "../incident-lab/start.js";
 import { ETCDCTL } from "../lab-platforms/etcdctl.js";
 import { ROOT } from "../repository/root.js";
-import { type ApiManner, apiFiles, startApiServer } from "./api-server.js";
+import { type ApiManner, apiFiles, startAddOns, startApiServer } from "./api-server.js";
 import { fleetFiles, type LabNode, nodesOf, type RenumberCase, type Tree, USUAL } from "./fleet.js";
 
 /** Omitted options default to `USUAL`. */
@@ -72,6 +72,7 @@ export class RenumberLab {
       if (api !== undefined) await startApiServer(lab);
       await Promise.all(lab.nodes.map(({ name }) => lab.#untilReady(name, "start")));
       await lab.waitForEtcd();
+      if (api !== true && api?.hasAddOns) await startAddOns(lab);
       return lab;
     } catch (error) {
       await lab.remove();
