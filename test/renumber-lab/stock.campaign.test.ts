@@ -161,7 +161,7 @@ describe("Three stock nodes", () => {
 
     expectSuccess(await lab.apply(path, "--log-watch", "0", "--no-sync").ended);
 
-    expect(await lab.sh("s2", "journalctl -q -b -u k3s | grep -c 'NodeIPs changed'")).toBe("1");
+    expect(await lab.sh("s2", "journalctl -q -b -u k3s | grep -c 'fatal.*NodeIPs'")).toBe("1");
     await expectServing(lab, ["10.10.0.1", "10.10.0.102", "10.10.0.3"]);
     expect(await lab.isEtcdWhole()).toBe(true);
     expectSuccess(await lab.rollback("--no-sync").ended);

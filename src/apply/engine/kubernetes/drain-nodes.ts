@@ -13,7 +13,7 @@ const CORDONING = "cordoning";
 
 /**
  * Cordons the nodes that will restart and evicts their pods, except DaemonSet and static pods. A pod without a controller blocks the
- * drain. Nodes stay cordoned, even after a failure, until `uncordonNodes`.
+ * drain. Nodes stay cordoned until `uncordonNodes`. So they do after a failure, which may pause the run, unless a pod waits for a node.
  *
  * @returns null, or why they are not empty.
  */
@@ -34,7 +34,9 @@ export async function drainNodes(run: RunContext, restartBatch: ClusterBatch): P
   }
   // More pods may have arrived before the cordon.
   const pods = await podsToEvict(run, restartBatch, names);
-  return pods.ok ? evictAll(run, restartBatch, pods.value) : pods.error;
+  const obstacle = pods.ok ? await evictAll(run, restartBatch, pods.value) : pods.error;
+  if (obstacle !== null) await admitWaitingPods(run, restartBatch);
+  return obstacle;
 }
 
 /** Whether the run has ever begun to drain a node. */

@@ -53,23 +53,18 @@ export async function tryBoots(run: RunContext): Promise<Halt | null> {
   return null;
 }
 
-/**
- * The change is complete and works, so an obstacle pauses the run and rolls nothing back. A drain that has failed, or that an earlier
- * controller has left, must not keep pods from running meanwhile.
- */
+/** The change is complete and works, so an obstacle pauses the run and rolls nothing back. */
 async function begin(run: RunContext, { host, turn }: TrialBoot): Promise<void> {
   const { quorums, control } = run.ports;
   if (control.wish() === "after-gate") throw new RunLeft(say.stopped(host));
+  // An earlier controller may have drained the node, and the cluster is not healthy while pods wait for it.
   if (turn !== undefined) await admitWaitingPods(run, turn);
   const obstacle =
     (await awaitHealth(run, "forward")) ??
     (await waitForAll(run, "forward", async () => quorums?.findFaults(run.program.phases.length) ?? [])) ??
     (turn === undefined ? null : await drainNodes(run, turn));
   if (isAborted(run)) return;
-  if (obstacle !== null) {
-    if (turn !== undefined) await admitWaitingPods(run, turn);
-    throw new RunLeft(say.notBegun(host, obstacle));
-  }
+  if (obstacle !== null) throw new RunLeft(say.notBegun(host, obstacle));
   await readHosts(run, [host], { next: () => "boot" });
   const begun = say.begun(host, rebootSecondsOf(run.program.policy));
   await note(run, "boot-begun", begun, { kind: "trial-boot", host, step: "begun" });
