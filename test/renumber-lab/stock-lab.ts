@@ -51,7 +51,7 @@ export function listNotes(lab: RenumberLab, ...kinds: readonly string[]): readon
 }
 
 /** The addresses that ServiceLB has given to Traefik's Service. */
-export function traefikAddresses(lab: RenumberLab): Promise<string> {
+function traefikAddresses(lab: RenumberLab): Promise<string> {
   return kubectl(lab, "get", "-n", "kube-system", "service/traefik", "-o", "jsonpath={..ingress[*].ip}");
 }
 

@@ -3,7 +3,7 @@ import { testPlaces } from "../lab-hosts/places.js";
 import { kubectl } from "./api-server.js";
 import type { RenumberLab } from "./renumber-lab.js";
 import { bootStock, expectServing, listNotes, PODS, planLive } from "./stock-lab.js";
-import { expectSuccess, ROLLED_BACK, readJournal } from "./trials.js";
+import { controlUntil, expectSuccess, ROLLED_BACK, readJournal } from "./trials.js";
 
 const { places, remove } = testPlaces("stock");
 afterAll(remove);
@@ -75,6 +75,19 @@ describe("One stock node", () => {
       "boot-passed s1",
     ]);
     expect(await routes()).toEqual([ROUTE]);
+    await expectServing(lab, BEFORE);
+    expectSuccess(await lab.rollback("--no-sync").ended);
+  });
+
+  it("completes a run whose controller was killed in the drain", async () => {
+    const planPath = (await planLive(lab, ADD_ROUTE)).path;
+    const work = { planPath, reboots: "all", accepted: ["reboot-s1-quorum"] } as const;
+    const kill = { entry: "note", like: '"what":"evicted".*coredns', when: "after" } as const;
+    expect(await controlUntil(lab, work, kill)).toEqual({ kind: "killed" });
+
+    expectSuccess(await lab.resume("--no-sync").ended);
+
+    expect(listNotes(lab, "boot-passed")).toEqual(["boot-passed s1"]);
     await expectServing(lab, BEFORE);
     expectSuccess(await lab.rollback("--no-sync").ended);
   });

@@ -63,10 +63,17 @@ export async function expectAt(lab: RenumberLab, tree: Tree): Promise<void> {
   await expect.poll(() => silentPods(lab)).toEqual([]);
 }
 
+interface Applied {
+  readonly planPath: string;
+  readonly deadlineSeconds?: number;
+  readonly reboots?: "all";
+  readonly accepted?: readonly string[];
+}
+
 /** Works on the lab's run in a process that dies at an entry of the journal; `apply` is of the plan at `planPath`. */
 export function controlUntil(
   lab: RenumberLab,
-  work: { readonly planPath: string; readonly deadlineSeconds?: number } | "resume" | "rollback",
+  work: Applied | "resume" | "rollback",
   kill: ControllerOrder["kill"],
 ): Promise<ControllerEnd> {
   const reach = { kind: "ssh", configFile: lab.sshConfig } as const;
@@ -77,8 +84,8 @@ export function controlUntil(
       { kill, verb: work, request: { ...place, run: null, repairsJournal: false } },
       prefix,
     ).end;
-  const { planPath, ...policy } = work;
-  const rest = { configuration: null, skippedChecks: [], window: null, systems: {} };
+  const { planPath, accepted = [], ...policy } = work;
+  const rest = { configuration: null, skippedChecks: [], accepted, window: null, systems: {} };
   const request = { ...place, ...rest, planPath, policy: { ...policy, logWatchSeconds: 0 } };
   return startController({ kill, verb: "apply", request }, prefix).end;
 }
