@@ -21,6 +21,11 @@ const phaseWith = (awaited: readonly Awaited[], ...expected: readonly Cell[]) =>
 const failing = (awaited: readonly Awaited[], ...expected: readonly Cell[]): Scene => ({
   phases: [phaseWith(awaited, ...expected)],
 });
+function restartingAt(address: string) {
+  const own = { address, announced: null };
+  return { servers: [], members: [], restarts: [{ host: H2, unit: "k3s", before: own, after: own }] };
+}
+
 const lostFor = (rounds: number) => [...Array<"lost">(rounds).fill("lost"), "delivered" as const];
 
 /** Loses each probe in all rounds but one of four, and never both in that one. */
@@ -88,6 +93,10 @@ scenes(
       LATE,
     ],
     "does not wait after a restart for a NAS": [failing([RESTART], DNS, NAS), EARLY],
+    "waits for a server on the restarted node, which may be a pod": [
+      { phases: [{ ...phaseWith([RESTART], NAS), turns: [restartingAt("10.0.0.50")] }] },
+      LATE,
+    ],
     "does not wait after a restart for a host": [failing([RESTART], PING), EARLY],
     "waits for an election, and for what may be served behind that address": [
       {

@@ -8,6 +8,7 @@ import {
   readWorkloadTarget,
 } from "#model/probes/index.js";
 import type { Awaited } from "../terms/awaited.js";
+import { internalIps } from "../terms/cluster-batch.js";
 import type { RunPhase, RunProgram } from "../terms/run-program.js";
 
 /** A lossy link drops another probe in each measurement. A fault drops the same one every time. */
@@ -77,7 +78,7 @@ function buildFinder(program: RunProgram, phase: RunPhase): FindAwaited {
     .flatMap(({ number, awaited = [] }) => (number < phase.number ? awaited : []))
     .reverse();
   const moving = new Set([...movingAddresses, ...elected.flatMap(({ addresses }) => addresses)]);
-  const peers = new Set(phase.expected.flatMap(({ to, controls }) => (controls === undefined ? [] : to)));
+  const peers = findSteadyPeers(program, phase);
   const isElected = ({ to }: Cell): boolean =>
     isOfHolder(to) ||
     readWorkloadTarget(to)?.kind === "load-balancer" ||
@@ -97,6 +98,14 @@ function buildFinder(program: RunProgram, phase: RunPhase): FindAwaited {
       return found ?? (goesInto(cell, tunnelled) ? TUNNEL : undefined);
     });
   };
+}
+
+/** The peers in use, except those on a node that restarts in the run: such a server may be a pod on the host's network. */
+function findSteadyPeers({ phases }: RunProgram, { expected }: RunPhase): ReadonlySet<string> {
+  const restarts = phases.flatMap(({ turns = [] }) => turns).flatMap((batch) => batch.restarts);
+  const nodes = new Set(restarts.flatMap(({ before, after }) => [before, after].flatMap(internalIps)));
+  const peers = expected.filter(({ to, controls }) => controls && !nodes.has(readCellTarget(to).address));
+  return new Set(peers.map(({ to }) => to));
 }
 
 /** Pings of hosts and connections to peers in use do without the cluster. Any other probe may need it: even a DNS server can be a pod. */

@@ -65,7 +65,8 @@ describe("The gates of a run wait", () => {
 
   it.each([
     ["netplan", "a", ["activation a"]],
-    ["nftables", "a", []],
+    ["sysctl", "a", []],
+    ["ufw", "a", ["pod-network a"]],
     ["firewalld", "a", ["pod-network a"]],
     ["firewalld", "b", []],
   ] as const)("after an activation of %s on `a`, if the node is `%s`, for %j", (tool, node, expected) => {

@@ -161,8 +161,8 @@ function listOfRemoval(ip: Ip, { id }: Host, { nodes, speakers }: AddressUses): 
 function findOfActivation({ host, guarded }: HostStep, { nodes }: AddressUses): Kind | null {
   const tools = guarded?.activations.map(({ tool }) => tool) ?? [];
   if (tools.some((tool) => !IMMEDIATE.has(tool))) return "activation";
-  // Its reload can empty iptables. kube-proxy looks for its rules every 30 s, and then writes them again.
-  return tools.includes("firewalld") && nodes.has(host) ? "pod-network" : null;
+  // A firewall's reload can empty iptables. kube-proxy looks for its rules every 30 s, and then writes them again.
+  return tools.some((tool) => tool !== "sysctl") && nodes.has(host) ? "pod-network" : null;
 }
 
 function listManual({ handwork, steps }: RunPhase): readonly HostId[] {
