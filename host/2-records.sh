@@ -53,10 +53,12 @@ settle_boot() {
   case $state:$persisted in
     confirmed:* | reverted:* | *:yes | *:failed) return ;;
   esac
-  [ "$state" = armed ] || ! writes_early || return 0
+  [ "$state" = armed ] || { ! writes_early && (each_item is_unsaved); } || return 0
   become "$state" reverted && note "rebooted before confirmation and came up with its old config files" && beside_down || :
 }
 writes_early() { [ -e "$R/node" ] || is_guarded; } # whether the change reaches the disk, or etcd, before it is confirmed
+# Someone else may make NetworkManager save a profile during a trial, and so put that on disk; see 6-saved-profiles.sh.
+is_unsaved() { case $kind:$target in file*:/etc/netplan/90-NM-*.yaml) sum_of "$target" && [ "$s" = "$was" ] ;; esac; }
 awaits_login() { [ -e "$R/login" ] && get "$R/login" && [ "$got" = "$boot" ]; } # see 8-login.sh
 is_retried() { [ "$state" = failed ] && [ -h "$R/retry" ]; } # see 7-retry.sh
 seconds_to_retry() { # sets left

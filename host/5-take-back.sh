@@ -252,11 +252,13 @@ take_back() {
   [ ! -s "$R/note" ] || first_note=$(cat "$R/note")
   [ "$1" = armed ] || time_rollback
   uncover_netifd_file # a killed `switch` may have left it
+  uncover_netplan
   finish_reloads
   forget_guests
   watch_bird
   [ ! -e "$R/ipv6" ] || bare=$(say "$touched" | while IFS= read -r link; do has_ipv6 "$link" || say "$link"; done)
   persisted_of
+  if [ "$1" != armed ] && [ "$persisted" = no ]; then each_item adopt_saved_trial && persisted_of; fi
   # A host that booted from its old files has nothing to roll back.
   case $1:$rebooted:$persisted in confirmed:yes:no) lasts || booted_with_later || set -- armed ;; confirmed:yes:failed) set -- partly ;; esac
   if ! is_guarded && has_booted_old_files; then set -- armed; fi

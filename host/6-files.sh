@@ -199,6 +199,7 @@ note_edit() { unedited || edits="${edits:+$edits; }$trouble"; }
 # Writes the files, all or nothing. Each step is idempotent.
 persist() {
   [ -s "$R/persist" ] || return 0
+  uncover_netplan # a killed `confirm` may have left it
   persisted_is failed && to_disk # first, so that a rollback after a power cut knows that files may have been written
   ! is_as_tried || tried=yes
   if each_item put && end_trial; then tell_ifupdown2; persisted_is yes && to_disk; return; fi

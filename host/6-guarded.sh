@@ -146,6 +146,12 @@ start_command() {
   cd / && umask 022 && SAVED=$R/saved-$number HOME=${HOME:-/root} exec "$@"
 }
 run_command() {
+  case $command_kind:$tool in
+    activate:netplan | undo:netplan | activate:networkmanager | undo:networkmanager) without_saving run_script ;;
+    *) run_script ;;
+  esac
+}
+run_script() {
   [ "$command_kind" = check ] || mkdir -p "$R/saved-$number" 2>/dev/null
   { rm -f "$output" && say '' >"$output"; } 2>/dev/null || output=/dev/null # a full disk must not stop a rollback
   save_routes

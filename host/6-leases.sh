@@ -41,7 +41,7 @@ has_networkd_lease() {
 ask_for_lease() {
   case $client in
     networkd) networkctl renew "$link" ;;
-    networkmanager) systemctl restart NetworkManager ;; # it has no command for this, and keeps the link configured meanwhile
+    networkmanager) restart_manager ;; # it has no command for this, and keeps the link configured meanwhile
     dhcpcd) dhcpcd -N "$link" ;;
   esac
 }

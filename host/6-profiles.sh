@@ -39,8 +39,10 @@ lay_profile() {
   (umask 077 && { if [ "$kind" = file ]; then cat "$new"; else cat "$target" && printf '\n[connection]\nautoconnect=false'; fi &&
     printf '\n[connection]\nuuid=%s\n' "$uuid"; } >"$place")
 }
+reload_profiles() { without_saving nmcli connection reload; }
+restart_manager() { without_saving systemctl restart NetworkManager; }
 reapply() {
-  trouble=$(nmcli connection reload 2>&1) || { trouble="NetworkManager failed to reload its files: $trouble"; return 1; }
+  trouble=$(reload_profiles 2>&1) || { trouble="NetworkManager failed to reload its files: $trouble"; return 1; }
   [ ! -e "$NM_CONF" ] || { hand_back_links; return; }
   if would_reset_ipv6 && can_adopt_all; then
     remember_profiles
@@ -84,9 +86,14 @@ is_of_record() { # file $1; other profiles may have unapplied edits
 # `Reapply` cannot add a link or change its master, and activating a profile takes its link down. So NetworkManager manages no link while
 # such commands run. Afterwards it is started as if the new profiles had been active: it then adopts the links as they are.
 borrow_links() {
+  local idle sysctls
   ! is_guarded && is_own_systemd && has_profiles && changes_profiles || return 0
   remember_profiles
-  start_manager "[main]${NL}dns=none${NL}systemd-resolved=false${NL}[keyfile]${NL}unmanaged-devices=*"
+  # When it stops, it resets the IPv6 settings of the links that have no active profile.
+  idle=$(nmcli -t -e no -f STATE,DEVICE device 2>/dev/null | sed -nE 's/^(disconnected|unavailable)://p')
+  sysctls=$(own_sysctls "$idle" | grep '^ipv6/conf/')
+  start_manager "[main]${NL}dns=none${NL}systemd-resolved=false${NL}[keyfile]${NL}unmanaged-devices=*" || return
+  write_sysctls "$(reset_sysctls "$sysctls" "$idle")"
 }
 remember_profiles() {
   { LC_ALL=C nmcli -t -e no -f STATE,DEVICE,CON-UUID device | sed -n 's/^connected://p' >>"$R/profiles"; } 2>/dev/null
@@ -101,7 +108,7 @@ configure_manager() { mkdir -p "${NM_CONF%/*}" && say "$1" >"$NM_CONF"; }
 start_manager() { # with the settings $1
   configure_manager "$1"
   systemctl reset-failed NetworkManager # it may have been started often in the last seconds
-  trouble=$(systemctl restart NetworkManager 2>&1) || { trouble="NetworkManager failed to start: $trouble"; return 1; }
+  trouble=$(restart_manager 2>&1) || { trouble="NetworkManager failed to start: $trouble"; return 1; }
 }
 # Prints LINK:UUID. A link keeps the profile that it had, or else gets the one that would activate on it.
 pair_profiles() {

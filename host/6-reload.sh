@@ -186,7 +186,7 @@ end_trial() {
   umask 077
   [ "$code" = 0 ] || return "$code"
   # This applies nothing to an active link. Without it, NetworkManager would write later edits to the trial file.
-  if has_profiles && ! trouble=$(nmcli connection reload 2>&1); then
+  if has_profiles && ! trouble=$(reload_profiles 2>&1); then
     trouble="NetworkManager failed to reload its files: $trouble"
     return 1
   fi
@@ -220,7 +220,7 @@ drop_own_trial() (
   umask 022
   find_daemon && each_item drop_trial || return
   if uses netplan; then netplan generate || return; fi
-  has_profiles && nmcli connection reload && hand_back_early
+  has_profiles && reload_profiles && hand_back_early
 )
 load_old_files() ( # of record $1; prints what went wrong
   R=$1 ID=${1##*/}
