@@ -43,13 +43,15 @@ describe.each([
     return unmodelledLines.map(({ key }) => key.split(".").at(-1));
   };
 
-  it.each(["renumber: { from: 10.0.0.5, to: 10.0.0.6 }", "prefix: 23", "link: eth1, network: 10.6.0.0/24"])(
-    "`%s` is proved",
-    async (change) => {
-      const { stdout } = await run("plan --json", change);
-      expect(JSON.parse(stdout)).toMatchObject({ result: "proved" });
-    },
-  );
+  it.each([
+    "renumber: { from: 10.0.0.5, to: 10.0.0.6 }",
+    "prefix: 23",
+    "link: eth1, network: 10.6.0.0/24",
+    "link: eth1, vlan: 5, network: 10.5.0.0/24",
+  ])("`%s` is proved", async (change) => {
+    const { stdout } = await run("plan --json", change);
+    expect(JSON.parse(stdout)).toMatchObject({ result: "proved" });
+  });
 
   it("both copies of the address change", async () => {
     expect(await edited("prefix: 23")).toBe(text.replaceAll("/24", "/23"));

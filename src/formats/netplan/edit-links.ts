@@ -61,11 +61,14 @@ export const writeNetplanLinks: LinkWriter = stepwiseWriter(openDevices, {
   leave: (now, edit) =>
     withDevices(now(), [edit.master, edit.link], (master, port) => leave(now, edit, master, port)),
   parent: (now, { link, to }) =>
-    withDevices(now(), [link, to], (device, lower) => [
-      isProfile(now(), device) || isProfile(now(), lower)
-        ? patchDevice(fileFor(now(), link), device, { link: parentOfProfile(lower, to) })
-        : patchDevice(fileFor(now(), link, to), device, { link: yamlWord(lower.id) }),
-    ]),
+    withDevices(now(), [link, to], (device, lower) => {
+      const parent = parentOfProfile(lower, to);
+      if (passthroughOf(device).has("vlan.parent"))
+        return [patchDevice(fileFor(now(), link), device, passing(device, { "vlan.parent": parent }))];
+      return isProfile(now(), device) || isProfile(now(), lower)
+        ? [patchDevice(fileFor(now(), link), device, { link: parent })]
+        : [patchDevice(fileFor(now(), link, to), device, { link: yamlWord(lower.id) })];
+    }),
   vlans: (now, { link, isVlanAware }) => {
     const source = deviceOf(now(), link)?.source ?? null;
     return isVlanAware ? [{ found: "netplan, which has no setting for VLAN-aware bridges", source }] : [];
@@ -82,11 +85,16 @@ function* add(now: Now, { link, type, attributes, mac, mtu }: LinkEditOf<"add">)
     });
   if (type.kind === "vlan")
     return yield* withDevices(now(), [type.lower], (lower) => {
-      const [vlan, id] = [{ kind: "vlans", id: link } as const, String(type.id)];
+      const id = String(type.id);
+      // Before netplan 0.107, `link` must be the ID of a definition in this or an earlier file. All versions take this form.
       if (needsProfile(now(), lower))
-        return defineProfile(now, vlan, { id, link: parentOfProfile(lower, type.lower), ...own });
+        return defineProfile(now, { kind: "nm-devices", id: link }, own, {
+          "connection.type": "vlan",
+          "vlan.id": `"${id}"`,
+          "vlan.parent": parentOfProfile(lower, type.lower),
+        });
       const keys = { ...rendererLike(now(), lower), id, link: yamlWord(lower.id), ...own };
-      return [patchDevice(fileFor(now(), type.lower), vlan, keys)];
+      return [patchDevice(fileFor(now(), type.lower), { kind: "vlans", id: link }, keys)];
     });
   yield* definePrimary(now, attributes);
   const stated = { ...(type.kind === "bond" && { "bond.mode": type.mode }), ...attributes };

@@ -25,6 +25,7 @@ export function* defineProfile(
   now: () => NetplanDevices,
   { kind, id: name }: Pick<NetplanDevice, "kind" | "id">,
   keys: YamlPatch,
+  passed: YamlPatch = {},
 ): Rewrites {
   const { devices } = now();
   // The same change gives the same UUID, so that a plan can be made again.
@@ -33,7 +34,7 @@ export function* defineProfile(
   const isNic = kind === "ethernets";
   yield newFile(now(), profileFileName(uuid), ["network:", "  version: 2"]);
   // Of two profiles that fit a NIC, NetworkManager would take the one that it has used last.
-  const passthrough = isNic && devices.some(mayFitAnyNic) ? { "connection.autoconnect-priority": '"1"' } : {};
+  const rank = isNic && devices.some(mayFitAnyNic) ? { "connection.autoconnect-priority": '"1"' } : {};
   yield patchDevice(
     now().files.find(({ path }) => path.endsWith(profileFileName(uuid))),
     { kind, id: isNic ? `NM-${uuid}` : name },
@@ -41,7 +42,7 @@ export function* defineProfile(
       renderer: "NetworkManager",
       ...(isNic && { match: { name: yamlWord(name) } }),
       ...keys,
-      networkmanager: { uuid: `"${uuid}"`, name: yamlWord(name), passthrough },
+      networkmanager: { uuid: `"${uuid}"`, name: yamlWord(name), passthrough: { ...passed, ...rank } },
     },
   );
 }
@@ -52,8 +53,9 @@ function mayFitAnyNic({ kind, id, match }: NetplanDevice): boolean {
 }
 
 /**
- * The `link` of a VLAN in a profile's file, which NetworkManager gets as it is unless it is an ID. The ID of a definition with `match`
- * is avoided, because netplan would give that profile a random UUID (nm.c, write_nm_conf_access_point).
+ * The parent of a VLAN in a profile's file. A save makes it the `link`, which NetworkManager gets as it is unless it is an ID.
+ * The ID of a definition with `match` is avoided, because netplan would give that profile a random UUID (nm.c,
+ * write_nm_conf_access_point).
  */
 export function parentOfProfile(lower: NetplanDevice, name: LinkName): string {
   const uuid = lower.id === name && lower.match !== null ? uuidOfProfile(lower) : null;

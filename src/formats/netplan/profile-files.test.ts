@@ -49,7 +49,14 @@ describe("Beside NetworkManager's profiles", () => {
     ["its UUID if the name is an ID", WIRED_PROFILE.replace(/NM-.*:/, "eth0:"), PROFILE_FILE.slice(6, -5)],
   ])("a VLAN refers to its parent by %s", (_, text, link) => {
     const { network } = newProfileOf(afterSteps(host(text), step.vlan("v", "eth0", 5)));
-    expect(network.vlans.v.link).toBe(link);
+    expect(network["nm-devices"].v.networkmanager.passthrough).toMatchObject({ "vlan.parent": link });
+  });
+
+  it("a VLAN moves to another parent, and goes with its file", () => {
+    const before = afterSteps(host(), step.nic("eth1"), step.vlan("v", "eth0", 5));
+    const moved = afterSteps(before, step.parent("v", "eth0", "eth1"));
+    expect(Object.values(moved.files).join()).toContain("vlan.parent: eth1");
+    expect(Object.keys(afterSteps(moved, step.remove("v")).files)).toHaveLength(2);
   });
 
   it("a port names its bridge, which lists none", () => {

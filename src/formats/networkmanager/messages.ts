@@ -91,7 +91,7 @@ export const say = {
   })),
   unknownLinkName: unmodelled("unknown-link-name", (profile: string, found: string, nic: string | null) => ({
     message: `Cannot tell which interface the profile \`${profile}\` applies to: ${found}.`,
-    hint: "Set `interface-name` (in netplan, `match.name`), or list the host's interfaces with `macs` and `drivers` in the fleet file.",
+    hint: "Set `interface-name` (in netplan, `match.macaddress`), or list the host's interfaces with `macs` and `drivers` in the fleet file.",
     ...(nic !== null && { about: [nic] }),
   })),
   samePriority: unmodelled("same-priority", (link: string, first: string, second: string) => ({

@@ -40,7 +40,8 @@ function listPassed(statements: readonly FileStatement[]): ReadonlySet<string> {
 }
 
 /** The keys that only make a definition the profile of its interface. */
-const HEADING = /\.(?:renderer|networkmanager\.(?:uuid|passthrough\.connection\.autoconnect-priority))$/;
+const HEADING =
+  /\.(?:renderer|match\.name|networkmanager\.(?:uuid|passthrough\.connection\.autoconnect-priority))$/;
 
 /** Whether a profile's file comes or goes with its interface, on a host that has other profiles. No daemon then hands anything over. */
 function isOfOwnInterface(
