@@ -121,14 +121,14 @@ load_boot_files() {
   own_rules || part unread firewall
   part end
 }
-# A new namespace copies these from the initial one, where a boot starts with the kernel's own (net/ipv4/devinet.c, ipv4_devconf).
+# A new namespace copies these from the initial one, where a boot starts with the kernel's own (net/ipv4/devinet.c, ipv4_devconf*).
 reset_inherited() (
   cd /proc/sys/net/ipv4/conf && set +f || exit
   say 0 >all/forwarding
   for path in all/* default/*; do
-    case ${path#*/} in
-      igmp*) ;;
-      *_redirects | shared_media | arp_evict_nocarrier) say 1 >"$path" ;;
+    case $path in
+      */igmp*) ;;
+      *_redirects | */shared_media | */arp_evict_nocarrier | default/accept_source_route) say 1 >"$path" ;;
       *) say 0 >"$path" ;;
     esac
   done

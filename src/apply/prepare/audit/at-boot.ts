@@ -122,9 +122,17 @@ function isSetAtBoot(
 ): boolean {
   if (name === OF_SYSTEMD || (link !== "" && OF_DAEMONS.test(name)) || (hasRuntime && OF_RUNTIMES.test(name)))
     return true;
+  // ifupdown2 and NetworkManager turn IPv6 off on the ports of bridges and bonds.
+  if (
+    name.endsWith(".disable_ipv6") &&
+    booted?.links.some((each) => each.name === link && each.master !== null)
+  )
+    return true;
   const [, family, key = ""] = /^net\.ipv([46])\.(.*)$/.exec(name) ?? [];
   const sysctls = (family === "6" ? booted?.ipv6 : booted)?.sysctls;
   if (String(sysctls?.get(key)) === value) return true;
+  // ifupdown2 turns forwarding on for a bridge with an address, in both families (addons/address.py, _set_bridge_forwarding).
+  if (link !== "" && key.endsWith(".forwarding") && String(booted?.sysctls.get(key)) === value) return true;
   // Forwarding spreads to each link, and switches redirects off.
   const forwards = sysctls?.get(family === "6" ? "conf.all.forwarding" : "ip_forward") === 1;
   return forwards && /(?:forwarding|accept_redirects)$/.test(key);
