@@ -1,3 +1,4 @@
+import { filesOf, type RunProgram, textOf } from "#apply/engine/index.js";
 import { askHost, type SessionOf } from "#hosts/probe/index.js";
 import {
   type ConfigurationTree,
@@ -45,6 +46,12 @@ export function parseHostFiles(output: string): ReadonlyMap<string, string> {
   return new Map(
     parts.map((part) => [part.slice(0, part.indexOf("\n")), part.slice(part.indexOf("\n") + 1)]),
   );
+}
+
+/** The files that a run leaves on a host, by such paths; null for one that it removes. */
+export function findNewTexts({ phases }: RunProgram, id: HostId): ReadonlyMap<string, string | null> {
+  const steps = phases.flatMap((phase) => phase.steps.filter(({ host }) => host === id));
+  return new Map(steps.flatMap(filesOf).map((file) => [file.path.slice(1), textOf(file)]));
 }
 
 /** What the host's tools read as a whole. Its other files take effect only if the plan has read and changed them. */

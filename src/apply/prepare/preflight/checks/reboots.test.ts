@@ -31,11 +31,13 @@ interface Situation {
   readonly source?: string;
   /** Commands that were typed on `h1`. */
   readonly typed?: readonly string[];
+  /** Those that the plan starts with, and those that it ends with; by default, as typed. */
+  readonly planned?: readonly [readonly string[], readonly string[]];
   /** What differs in the run. */
   readonly run?: Partial<RunProgram>;
 }
 
-/** The names by which the refusals to reboot `h1` can be accepted. */
+/** The names by which the refusals to reboot `h1` can be accepted, and `note` for each warning. */
 async function inspect(situation: Situation) {
   const { risks = "", files = {}, routes = ["", ""], source = "10.9.0.5", typed = [], run } = situation;
   const texts = {
@@ -44,10 +46,9 @@ async function inspect(situation: Situation) {
     "h2/50.yaml": netplan(2, routes[1]),
   };
   const { snapshot, fleet } = open(texts).network;
-  const live = mapHosts(
-    snapshot,
-    (host) => (host.id === "h1" && runIpLines(host, typed).stages.at(-1)) || host,
-  );
+  const after = (lines: readonly string[]) =>
+    mapHosts(snapshot, (host) => (host.id === "h1" && runIpLines(host, lines).stages.at(-1)) || host);
+  const [start, end] = situation.planned ?? [typed, typed];
   const printed = Object.entries({ "etc/netplan/50.yaml": netplan(1), ...files })
     .map(([path, text]) => `\n\u0001${path}\n${text}`)
     .join("");
@@ -55,9 +56,10 @@ async function inspect(situation: Situation) {
   const context: CheckContext = {
     program: programWith({ hosts: [hostId("h1"), hostId("h2")], boots: [{ host: hostId("h1") }], ...run }),
     fleet: fleet,
-    reloads: { hosts: new Set(), live, start: live, end: live, loading: [] },
-    sessionOf: sessionsAnswering((_, script) => {
-      if (script.includes("SSH_CONNECTION")) return `${source} 40000 10.0.0.2 22\n`;
+    reloads: { hosts: new Set(), live: after(typed), start: after(start), end: after(end), loading: [] },
+    sessionOf: sessionsAnswering((host, script) => {
+      if (script.includes("SSH_CONNECTION"))
+        return host === "h1" ? "10.9.0.5 40000 10.0.0.1 22\n" : `${source} 40000 10.0.0.2 22\n`;
       return script.includes("crypttab") ? risks : printed;
     }),
     reach: { open: unused },
@@ -65,7 +67,10 @@ async function inspect(situation: Situation) {
     ...{ clusters: [], configurationFolder: null, skipped: [] },
   };
   const findings = await reboots.look(context);
-  return findings.flatMap(({ outcome, waiver }) => (outcome === "failed" ? (waiver ?? "never") : []));
+  return findings.flatMap(({ outcome, waiver }) => {
+    if (outcome === "failed") return waiver ?? "never";
+    return outcome === "warning" ? "note" : [];
+  });
 }
 
 describe("The pre-flight check for a reboot", () => {
@@ -116,4 +121,42 @@ it.each([
   expect(await inspect({ run: { phases: [{ number: 1, steps, gate, expected: [] }], boots } })).toEqual(
     names,
   );
+});
+
+describe("What a host has only at run time is judged by the files that the run leaves:", () => {
+  const WAY_BACK = "{ to: 10.9.0.0/16, via: 10.0.0.254 }";
+  const route = (to: string, via = "10.0.0.9"): string => `route add ${to} via ${via}`;
+  const NAS = route("10.8.0.0/24");
+  const writing = (path: string, text: string): Partial<RunProgram> => {
+    const persist = [{ kind: "file", path, before: null, text }] as const;
+    const steps = [{ host: hostId("h1"), forward: [], revert: [], persist }];
+    const gate = { consecutive: 3, settleSeconds: 10, timeoutSeconds: 60 };
+    return { phases: [{ number: 1, steps, gate, expected: [] }] };
+  };
+  const leaving = (...routes: readonly string[]): Situation => ({
+    routes: [WAY_BACK, ""],
+    files: { "etc/netplan/50.yaml": netplan(1, WAY_BACK) },
+    run: writing("/etc/netplan/50.yaml", netplan(1, [WAY_BACK, ...routes].join())),
+  });
+  const written = leaving("{ to: 10.8.0.0/24, via: 10.0.0.9 }");
+
+  it.each<readonly [string, Situation, readonly string[]]>([
+    ["a route that it writes", { ...written, typed: [NAS] }, ["note"]],
+    ["a route that it adds", { ...written, planned: [[], [NAS]] }, []],
+    ["a route that it removes", { ...leaving(), typed: [NAS], planned: [[NAS], []] }, ["note"]],
+    ["a route that it leaves", { ...leaving(), typed: [NAS] }, ["reboot-h1-files"]],
+    ["one of two", { ...written, typed: [NAS, route("10.7.0.0/24")] }, ["reboot-h1-files", "note"]],
+    [
+      "a route that it moves, but does not write",
+      { ...leaving(), typed: [NAS], planned: [[NAS], [route("10.8.0.0/24", "10.0.0.8")]] },
+      ["reboot-h1-files", "note"],
+    ],
+    [
+      "the route to the operator, without which the timer could not rescue it",
+      { ...leaving("{ to: 10.9.0.0/24, via: 10.0.0.9 }"), typed: [route("10.9.0.0/24")] },
+      ["reboot-h1-files"],
+    ],
+  ])("%s", async (_, situation, names) => {
+    expect(await inspect(situation)).toEqual(names);
+  });
 });

@@ -1,4 +1,3 @@
-import { filesOf, textOf } from "#apply/engine/index.js";
 import { inParallel } from "#hosts/probe/index.js";
 import { type HostId, overlayTree, type Snapshot, treeOf } from "#model/index.js";
 import {
@@ -10,7 +9,7 @@ import {
 } from "#simulate/live/index.js";
 import type { CheckContext, PreflightFinding, PreflightRule, RunReloads } from "./check.js";
 import { changedHosts, failed, fine, notApplicable, passedOver, unanswered } from "./finding.js";
-import { bootFiles, readHostFiles, UNREADABLE } from "./host-files.js";
+import { bootFiles, findNewTexts, readHostFiles, UNREADABLE } from "./host-files.js";
 import { say } from "./messages.js";
 import { askDaemon, type HeldSetting, type HostTexts } from "./unloaded-by-daemon.js";
 
@@ -42,7 +41,10 @@ interface Known extends CheckContext {
 /** The model judges what plans can load, and the daemon all else. Both may find a DNS server. */
 async function inspectHost(id: HostId, known: Known): Promise<readonly PreflightFinding[]> {
   const read = await readHostFiles(known.sessionOf, id);
-  const texts = { now: read.ok ? read.value : new Map<string, string>(), written: findNewTexts(id, known) };
+  const texts = {
+    now: read.ok ? read.value : new Map<string, string>(),
+    written: findNewTexts(known.program, id),
+  };
   const unread = [...texts.now].find(([, text]) => text === UNREADABLE);
   const modelled = read.ok && unread === undefined ? compareFiles(texts, id, known) : [];
   const held = await askDaemon(known, id, texts);
@@ -75,11 +77,6 @@ function compareFiles({ now, written }: HostTexts, id: HostId, known: Known): re
     (atStart.has(setting) && !atEnd.has(setting)) ||
     (loading.includes(id) && (source === null || written.has(source.file)));
   return found.filter((each) => remaining.has(each.setting) && !isRequested(each));
-}
-
-function findNewTexts(id: HostId, { program }: Known): ReadonlyMap<string, string | null> {
-  const steps = program.phases.flatMap((phase) => phase.steps.filter(({ host }) => host === id));
-  return new Map(steps.flatMap(filesOf).map((file) => [file.path.slice(1), textOf(file)]));
 }
 
 function findIn({ hosts }: Snapshot, id: HostId, files: BootedFiles | null): readonly UnloadedSetting[] {
