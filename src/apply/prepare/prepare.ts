@@ -130,6 +130,7 @@ function programBuilder(
       thisMachine,
       policy: request.policy,
       openTree: (): Result<ConfigurationTree, Failure> => openPlannedTree(planned),
+      readOldTexts: () => readOldTexts(ready.plan, planned),
       systems,
       skipsSnapshot: request.skippedChecks.includes(ETCD_SNAPSHOT),
     });

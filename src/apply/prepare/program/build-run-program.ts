@@ -42,10 +42,10 @@ import { DEFAULT_POLICY, FIX_POLICY } from "./policy.js";
 import type { ReadyPlan } from "./ready-plan.js";
 import { servicesToStop } from "./services-to-stop.js";
 import { withTimeLimits } from "./time-limits.js";
-import { chooseBoots } from "./trial-boots.js";
+import { type BootedRun, chooseBoots } from "./trial-boots.js";
 
 /** What a program is built from besides the plan. */
-export interface BuildRequest extends WriteRequest {
+export interface BuildRequest extends WriteRequest, Pick<BootedRun, "readOldTexts"> {
   readonly runId: string;
   readonly fleet: Fleet | null;
   /** The host that runs Pointsman, and is therefore not rebooted. Missing: none. */
@@ -81,8 +81,16 @@ export function buildRunProgram(ready: ReadyPlan, request: BuildRequest): Result
     stopsFor(strategy, ready.steps.flat(), changed),
   );
   if (!services.ok) return services;
-  const { fleet, thisMachine = null } = request;
-  const boots = chooseBoots({ ready, fleet, thisMachine, phases: all, pairs, policy: policy.value });
+  const { fleet, thisMachine = null, readOldTexts } = request;
+  const boots = chooseBoots({
+    ready,
+    fleet,
+    thisMachine,
+    phases: all,
+    pairs,
+    policy: policy.value,
+    readOldTexts,
+  });
   if (!boots.ok) return boots;
   const program = {
     runId: request.runId,

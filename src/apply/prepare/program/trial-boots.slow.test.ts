@@ -54,6 +54,11 @@ describe("The hosts to reboot", () => {
     expect(await chooseFor(ROUTE, reboots)).toBe(hosts);
   });
 
+  it("include a host whose change differs from that of its like", async () => {
+    const more = "hosts: a2, routes: { add: [10.8.0.0/16 via 10.0.0.1] }";
+    expect(await chooseFor(`${ROUTE} }, { ${more}`, "first")).toBe("a1 a2 s1");
+  });
+
   it("are never the machine that runs Pointsman", async () => {
     expect(await chooseFor(ROUTE, "first", "operator: a1\n")).toBe("a2 s1");
     const alone = ROUTE.replace("role=node", "a1");

@@ -23,6 +23,7 @@ import { formatIp } from "#model/ip/index.js";
 import { allGuardedStepsOf, clustersOf, guardedStepsAt, isOfNames, listRenames } from "#plan/file/index.js";
 import { ownedAddresses } from "#simulate/dataplane/index.js";
 import { findBootBatch } from "./cluster-batches.js";
+import { describeEdits } from "./describe-edits.js";
 import { expectCells, type GatePair } from "./expected-cells.js";
 import { say } from "./messages.js";
 import type { ReadyPlan } from "./ready-plan.js";
@@ -35,6 +36,8 @@ export interface BootedRun {
   readonly phases: readonly RunPhase[];
   readonly pairs: readonly GatePair[];
   readonly policy: RunPolicy;
+  /** The texts that the run replaces, by their digests. */
+  readonly readOldTexts?: (() => ReadonlyMap<string, string>) | undefined;
 }
 
 /**
@@ -50,8 +53,9 @@ export function chooseBoots(run: BootedRun): Result<Pick<RunProgram, "boots">, F
   const written = stepsOf(phases).filter((step) => filesOf(step).length > 0 || isOfNixos(step));
   const hosts = [...new Set(written.map(({ host }) => host))].filter((host) => host !== thisMachine);
   if (hosts.length === 0) return err(say.nothingToReboot(written.length > 0));
+  const oldTexts = run.readOldTexts?.() ?? new Map<string, string>();
   const kinds = grouped(hosts, (host) =>
-    policy.reboots === "all" || renaming.includes(host) ? host : kindOf(run, host),
+    policy.reboots === "all" || renaming.includes(host) ? host : kindOf(run, host, oldTexts),
   );
   const chosen: HostId[] = [];
   for (const kind of kinds) {
@@ -73,13 +77,17 @@ function isOfNixos({ persist }: HostStep): boolean {
   return persist.some(({ kind }) => kind === "nixos-system");
 }
 
-/** Hosts of one kind have the same roles and system, the same names for their NICs, and get files at the same paths. */
-function kindOf({ ready, fleet, phases }: BootedRun, host: HostId): string {
+/** Hosts of one kind have the same roles and system, the same names for their NICs, and get the same change. */
+function kindOf(
+  { ready, fleet, phases }: BootedRun,
+  host: HostId,
+  oldTexts: ReadonlyMap<string, string>,
+): string {
   const { os, role } = fleet?.hosts.find(({ id }) => id === host) ?? {};
   const roles = clustersOf(ready.plan).map((cluster) => roleOf(cluster, host));
-  const paths = stepsOf(phases, host).flatMap((step) => filesOf(step).map(({ path }) => path));
+  const edits = describeEdits(ready, host, stepsOf(phases, host), oldTexts);
   const nics = ready.states[0].segments.flatMap(({ ports }) => ports.filter((port) => port.host === host));
-  return JSON.stringify([os, role, roles, paths.toSorted(), nics.map(({ link }) => link).toSorted()]);
+  return JSON.stringify([os, role, roles, edits, nics.map(({ link }) => link).toSorted()]);
 }
 
 /** What these commands change lives in the cluster or in files that the host's record does not hold. */
