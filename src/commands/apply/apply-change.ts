@@ -25,6 +25,7 @@ export async function applyChange(given: ApplyOptions & PlanOptions, context: Co
       ...reached,
       ...((given.snapshot ?? given.toSnapshot) === undefined && { refresh: true }),
       ...attendanceOf(given, context),
+      hasBoots: given.reboot !== undefined,
     },
     planning,
   );

@@ -71,10 +71,13 @@ export function consent({
 function viewChecked(
   shown: ReturnType<typeof loadPlan>,
   gaps: readonly Gap[],
-  { planDigest }: RunProgram,
+  { planDigest, boots = [] }: RunProgram,
 ): PlanView | null {
   return shown.ok && shown.value.plan.digest === planDigest
-    ? viewPlan({ ...shown.value.plan, gaps: [...gaps] }, replayPlan(shown.value))
+    ? {
+        ...viewPlan({ ...shown.value.plan, gaps: [...gaps] }, replayPlan(shown.value)),
+        hasBoots: boots.length > 0,
+      }
     : null;
 }
 
@@ -86,14 +89,14 @@ function sayChanges(plan: PlanView | null, { progress }: ConsentOptions["watch"]
 }
 
 async function askOperator(
-  { hosts, tightClusters }: RunProgram,
+  { hosts, tightClusters, boots }: RunProgram,
   { plan, stages }: { readonly plan: PlanView; readonly stages: readonly NamedStage[] },
   { watch, style, isShown }: Required<Pick<ConsentOptions, "watch" | "style" | "isShown">>,
 ): Promise<boolean> {
   const outline = isShown ? "" : renderStages(plan, stages, style);
   if (outline !== "") watch.progress.print(`\n${outline}\n`);
   watch.progress.say(
-    sayOfRun.blastRadius(describeBlastRadius(plan, hosts.length), isShown ? null : plan.digest),
+    sayOfRun.blastRadius(describeBlastRadius(plan, hosts.length, boots), isShown ? null : plan.digest),
   );
   if (!(await (isShown ? askYes(plan, watch) : askDigest(plan.digest, watch)))) return false;
   return tightClusters === undefined || (await watch.ask(sayOfRun.noSpareQuestion()))?.trim() === "yes";

@@ -57,11 +57,11 @@ export interface MadePlan {
   readonly print: (next: string | null, context: CommandContext) => Promise<void>;
 }
 
+/** `hasBoots`: the plan is for a run that ends with trial boots. */
+type GivenOptions = PlanOptions & Attendance & Pick<PlanView, "hasBoots">;
+
 /** Plans as the options say. If there is no plan, prints why, sets the exit code and returns null. */
-export async function makePlan(
-  given: PlanOptions & Attendance,
-  context: CommandContext,
-): Promise<MadePlan | null> {
+export async function makePlan(given: GivenOptions, context: CommandContext): Promise<MadePlan | null> {
   refuseSameFile(given);
   const removeOldOutputs = noteOldOutputs(given, context);
   let made: MadePlan | null = null;
@@ -73,10 +73,7 @@ export async function makePlan(
   }
 }
 
-async function planAndWrite(
-  given: PlanOptions & Attendance,
-  context: CommandContext,
-): Promise<MadePlan | null> {
+async function planAndWrite(given: GivenOptions, context: CommandContext): Promise<MadePlan | null> {
   const options = withoutFormerNodes(await chooseStart(given, context), context);
   const known = { ...options, isSnapshotNamed: given.snapshot !== undefined };
   const stale = findOutdated(known);
@@ -110,7 +107,7 @@ async function planAndWrite(
   const fleet = options.fleet ?? "pointsman.yaml";
   await writeOutputs(file, options, context);
   const ways = waysOf(result);
-  const view = () => viewPlan(file, ways);
+  const view = () => ({ ...viewPlan(file, ways), hasBoots: given.hasBoots === true });
   const readTexts = () => readPlannedTexts(file, fleet, result.change.before.snapshot);
   const print: MadePlan["print"] = (next, to) => printPlan(view(), { ...details, readTexts }, next, to);
   return { file, result, ways, options, isAccepted, outdated, view, details, print };

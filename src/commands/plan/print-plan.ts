@@ -10,6 +10,7 @@ import {
   wrap,
 } from "#output/results/index.js";
 import type { CommandContext } from "#output/terminal/index.js";
+import { allGuardedStepsOf } from "#plan/file/index.js";
 import { isDuringTurn, renderQuorumPhase } from "#plan/steps/index.js";
 import { recommendReboot } from "./recommend-reboot.js";
 
@@ -77,11 +78,17 @@ export function describeNext(
   const isManual =
     listManualSteps(plan).length > renderQuorumPhase(plan, null, "forward").length ||
     plan.switchSteps?.some((step) => step.bond || isDuringTurn(step));
+  const boot = bootOptionOf(plan);
   if (output !== undefined)
-    return `Next:   pointsman apply ${files}${isManual ? "  # waits for you at each manual step" : ""}`;
+    return `Next:   pointsman apply ${files}${boot}${isManual ? "  # waits for you at each manual step" : ""}`;
   return next(
-    `Save the plan with \`-o plan.json\`, then run \`pointsman apply ${files}\`.${isManual ? " It waits for you at each manual step." : ""}`,
+    `Save the plan with \`-o plan.json\`, then run \`pointsman apply ${files}${boot}\`.${isManual ? " It waits for you at each manual step." : ""}`,
   );
+}
+
+/** Without it, `apply` refuses new names for NICs. */
+function bootOptionOf(plan: PlanView): string {
+  return allGuardedStepsOf(plan).some(({ renames }) => renames !== undefined) ? " --reboot all" : "";
 }
 
 /** Whether a plan has steps that only a person can carry out. */

@@ -12,3 +12,12 @@ it.each([
   const { code, stdout } = await site.run("plan --fleet pointsman.yaml --from before --change change.yaml");
   expect([code, stdout.includes("apply --reboot first")]).toEqual([0, isRecommended]);
 });
+
+it("The next step after a plan that renames a NIC has the option that it needs", async () => {
+  const change = "{ version: 1, changes: [{ hosts: h, rename: { e0: lan0 } }] }";
+  const site = writeSite({ ...smallSite("ifupdown", lanStanzas(3), ""), "change.yaml": change });
+  const { stdout } = await site.run(
+    "plan --fleet pointsman.yaml --from before --change change.yaml -o p.json",
+  );
+  expect(stdout).toContain("pointsman apply p.json --reboot all");
+});

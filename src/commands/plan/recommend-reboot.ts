@@ -6,10 +6,10 @@ import { allGuardedStepsOf } from "#plan/file/index.js";
 /** A line of a diff that adds a setting of a bond, bridge or VLAN, in any config format. */
 const ADDS_STACKED = /^\+[^#]*\b(?:bond|bridge|vlan)/i;
 
-/** A boot sets up bonds, bridges and VLANs by other commands than a run does. Returns the advice, or null if no host could follow it. */
+/** A boot sets up bonds, bridges and VLANs by other commands than a run does. Returns the advice, or null if it is followed or no host could. */
 export function recommendReboot(plan: PlanView): string | null {
   const steps = allGuardedStepsOf(plan);
-  if (steps.some(({ renames }) => renames !== undefined)) return null;
+  if (plan.hasBoots === true || steps.some(({ renames }) => renames !== undefined)) return null;
   const isWorthIt = plan.hosts.some(({ name, os }) => {
     const [before, after] = [plan.ends?.before, plan.ends?.after].map((end) => end?.hosts.get(hostId(name)));
     const isWritten = plan.files.some(({ host, at }) => host === name && at !== null);

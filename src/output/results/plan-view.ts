@@ -13,6 +13,8 @@ export interface PlanView
     "schemaVersion" | "tool" | "invariants" | "network" | "unmodelled" | "phases" | "hosts"
   > {
   readonly ends?: Ways["ends"];
+  /** It is shown for a run that ends with trial boots. */
+  readonly hasBoots?: boolean;
   readonly hosts: readonly HostView[];
   readonly phases: readonly PhaseView[];
 }

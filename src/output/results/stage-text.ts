@@ -57,6 +57,8 @@ export function describeDuration(plan: PlanView, stages: readonly NamedStage[]):
     ({ restarts, stopped, guarded, isManual }) =>
       restarts.length + stopped.length + guarded.length === 0 && !isManual,
   );
+  if (plan.hasBoots === true)
+    return `The run takes about ${roughly(seconds)}${checks}, plus the time of its reboots.${manual}`;
   const quiet = isQuiet && plan.clusters.length > 0 ? " Kubernetes does not restart." : "";
   return `The run takes about ${roughly(seconds)}${checks}.${manual}${quiet}`;
 }

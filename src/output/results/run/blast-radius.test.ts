@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { hostId } from "#model/index.js";
 import type { RunStep } from "#plan/file/index.js";
 import { onE0, stepOf } from "../../../../test/builders/plan-view.js";
 import type { PlanView } from "../plan-view.js";
@@ -38,6 +39,15 @@ describe("The blast radius of a plan", () => {
     ];
     expect(describeBlastRadius(plan(steps), 5)).toBe(
       "3 of 5 hosts, 2 of 3 etcd members, gateway changes on 1 host, no services are stopped",
+    );
+  });
+
+  it("has the reboots and drains of a run, which do stop services", () => {
+    const route = plan([stepOf("n1", [onE0.addRoute("10.0.0.0/16", "10.0.0.1")])]);
+    const turn = { servers: [], members: [], restarts: [] };
+    const boots = [{ host: hostId("n1"), turn }, { host: hostId("r1") }];
+    expect(describeBlastRadius(route, 5, boots)).toBe(
+      "1 of 5 hosts, 1 of 3 etcd members, reboots 2 hosts, drains 1 node",
     );
   });
 

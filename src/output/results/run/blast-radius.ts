@@ -1,3 +1,4 @@
+import type { TrialBoot } from "#apply/engine/index.js";
 import { bareOperation, isRestart } from "#model/index.js";
 import { hostList, plural } from "#model/text/index.js";
 import { allGuardedStepsOf, batchesBetween } from "#plan/file/index.js";
@@ -5,7 +6,11 @@ import type { Action } from "#plan/steps/index.js";
 import type { PlanView } from "../plan-view.js";
 
 /** One line on what a plan affects in a fleet of this size: hosts, cluster members, gateways, and how much is stopped. */
-export function describeBlastRadius(plan: PlanView, fleetSize: number): string {
+export function describeBlastRadius(
+  plan: PlanView,
+  fleetSize: number,
+  boots: readonly TrialBoot[] = [],
+): string {
   const steps = plan.phases.flatMap((phase) => phase.steps.filter(({ place }) => place === "host"));
   const guarded = allGuardedStepsOf(plan);
   const hosts = new Set<string>([...steps, ...guarded].map(({ host }) => host));
@@ -24,21 +29,35 @@ export function describeBlastRadius(plan: PlanView, fleetSize: number): string {
     ...(plan.switchSteps ? [`${plural(plan.switchSteps.length, "step")} at the switch`] : []),
     ...(restarts > 0
       ? [`restarts on ${plural(restarts, "node")}, one server at a time`]
-      : describeStops(plan)),
+      : describeStops(plan, boots)),
     ...[...(plan.guarded?.first ?? []), ...batchesBetween(plan), ...(plan.guarded?.batches ?? [])]
       .slice(0, 1)
       .map(
         (first) =>
           `guarded commands run as root, on ${hostList(first.map(({ host }) => host))} ${first.length === 1 ? "first" : "at once"}`,
       ),
+    ...describeBoots(boots),
   ].join(", ");
 }
 
-/** A guarded command may stop anything. */
-function describeStops({ strategy, guarded, quorums = [] }: PlanView): readonly string[] {
+function describeBoots(boots: readonly TrialBoot[]): readonly string[] {
+  const drains = boots.filter(({ turn }) => turn !== undefined).length;
+  return [
+    ...(boots.length === 0 ? [] : [`reboots ${plural(boots.length, "host")}`]),
+    ...(drains === 0 ? [] : [`drains ${plural(drains, "node")}`]),
+  ];
+}
+
+/** A guarded command may stop anything, and a reboot does. */
+function describeStops(
+  { strategy, guarded, quorums = [] }: PlanView,
+  boots: readonly TrialBoot[],
+): readonly string[] {
   const used = strategy ?? "live";
   const ha = quorums.some(({ stopsHa }) => stopsHa) ? ["Proxmox HA is stopped"] : [];
-  return used === "live" && (guarded !== undefined || ha.length > 0) ? ha : [STILL[used] ?? "", ...ha];
+  return used === "live" && (guarded !== undefined || ha.length + boots.length > 0)
+    ? ha
+    : [STILL[used] ?? "", ...ha];
 }
 
 function changesGateway({ operation }: Action): boolean {

@@ -48,7 +48,7 @@ export const say = {
   drainLoses: (): string =>
     "Warning: `--drain` evicts the pods of each node. Data in their `emptyDir` volumes is lost.",
   reboots: (hosts: readonly string[], drains: boolean): string =>
-    `Warning: After the change, the run reboots ${quotedWith(hosts, ", then ")}.${drains ? " Nodes are drained first." : ""}`,
+    `Warning: After the change, the run reboots ${quotedWith(hosts, ", then ")}, which stops all that runs there.${drains ? " Nodes are drained first." : ""}`,
   noSpare: (clusters: readonly string[]): string => {
     const names = quotedWith(clusters, " and ");
     return `Warning: while one server of ${names} is down, etcd loses quorum if another member fails. A server is stopped only while the others are healthy.`;
