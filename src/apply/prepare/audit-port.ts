@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { type HostAudit, HostClient, type RunProgram } from "#apply/engine/index.js";
 import { type Fleet, type HostId, sha256Of, treeOf, tryParseJson } from "#model/index.js";
 import { parseIpPrefix } from "#model/ip/index.js";
-import type { ReadPlan } from "#plan/file/index.js";
+import { listRenames, type ReadPlan } from "#plan/file/index.js";
 import type { BootSources } from "./audit/find-overriding.js";
 import {
   extendHistory,
@@ -82,6 +82,7 @@ export function buildAuditPort(run: AuditedRun): HostAudit {
           history,
           planned: { ...planned, added: planned.added.filter((fact) => !isLeftOut(fact, moving)) },
           sources: writes ? bootSourcesOf(run, host) : undefined,
+          renames: goal === "done" && read ? listRenames(read.plan).filter((each) => each.host === host) : [],
           mayLoseAtBoot: (kind) =>
             hasBootFiles || accepted.includes(`reboot-${host}-${nameOfBootLoss(kind)}`),
         },

@@ -362,6 +362,27 @@ it("No secret in a rule, and no digest, is shown", async () => {
   expect(remarks).not.toMatch(/hunter2|[0-9a-f]{32}/);
 });
 
+it.each([
+  ["lan0", 0],
+  ["lan1", 2],
+])("A boot that names a NIC `lan0`, where the plan says `%s`, gives %i remarks", async (to, count) => {
+  const read = (name: string) =>
+    parseReading(answer(HOST).replaceAll("eth0", name), { addresses: new Set(), networks: [] }) ??
+    expect.unreachable();
+  const history = extendHistory(startHistory(read("eth0"), "boot", true), read("lan0"), "others");
+  const planned = findPlannedChanges([], { before: undefined, after: undefined }, true);
+  const renames = [{ from: to === "lan0" ? "eth0" : "eth1", to }];
+  const audited = {
+    host: STEP.host,
+    history,
+    planned,
+    sources: undefined,
+    mayLoseAtBoot: () => true,
+    renames,
+  };
+  expect((await judgeHost(audited, "done")).remarks).toHaveLength(count);
+});
+
 describe("Before a reboot, the same reading names", () => {
   const AT_BOOT = { unit: "db.service", sysctl: HOST.sysctl, firewall: "" };
   const rule = "nft\tinet hand\tin\ttcp dport 23 drop";

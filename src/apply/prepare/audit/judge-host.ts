@@ -17,11 +17,13 @@ export interface AuditedHost {
   readonly sources: BootSources | undefined;
   /** Whether the operator has accepted that a reboot loses this part, or the run has written a file that only a boot reads. */
   readonly mayLoseAtBoot: (kind: FactKind) => boolean;
+  /** The NICs that its trial boot gives new names. Missing: none. */
+  readonly renames?: readonly Readonly<Record<"from" | "to", string>>[];
 }
 
 /** What a host's readings say about the goal of its run. */
 export async function judgeHost(audited: AuditedHost, goal: AuditGoal): Promise<HostFindings> {
-  const { host, history, planned, sources, mayLoseAtBoot } = audited;
+  const { host, history, planned, sources, mayLoseAtBoot, renames = [] } = audited;
   const isRestored = goal === "rolled-back" && history.isFromStart;
   // Only a finished run has written all its files. The host itself checks those that a rollback restores.
   const files = goal === "done" || isRestored ? planned.files : new Map();
@@ -40,6 +42,13 @@ export async function judgeHost(audited: AuditedHost, goal: AuditGoal): Promise<
   const foreign = [...found.foreign, ...loaded].filter(
     ({ kind, name }) => goal !== "kept" || kind !== "file" || !planned.files.has(name),
   );
+  // The trial boot has compared such a NIC and its VLANs under both names.
+  const isNews = ({ link, from, to }: AuditedChange): boolean =>
+    !renames.some(
+      (nic) =>
+        (to === null && `${link}.`.startsWith(`${nic.from}.`)) ||
+        (from === null && `${link}.`.startsWith(`${nic.to}.`)),
+    );
   const tell = (opening: string, differences: readonly AuditedChange[]): readonly string[] =>
     differences.length === 0 ? [] : [`${opening}: ${describeDifferences(differences)}`];
   const own =
@@ -62,8 +71,11 @@ export async function judgeHost(audited: AuditedHost, goal: AuditGoal): Promise<
       ...(overriding === null ? [] : [`On \`${host}\`, ${overriding}`]),
     ],
     remarks: [
-      ...tell(`Something else has changed \`${host}\` during the run, and that was kept`, foreign),
-      ...tell(`The reboot has changed \`${host}\``, found.lostAtBoot.filter(isAccepted)),
+      ...tell(
+        `Something else has changed \`${host}\` during the run, and that was kept`,
+        foreign.filter(isNews),
+      ),
+      ...tell(`The reboot has changed \`${host}\``, found.lostAtBoot.filter(isAccepted).filter(isNews)),
       ...tell(`The rollback has also undone what had changed on \`${host}\` after its step`, found.takenBack),
       ...(unread.length === 0
         ? []
