@@ -9,6 +9,7 @@
 export { NETWORKD_FORMAT } from "./format.js";
 export { isHarmlessSection, SECTION_NAMES } from "./known-keys.js";
 export {
+  findComputingRule,
   findNamingFile,
   findOwnLinkFile,
   isNamingFile,

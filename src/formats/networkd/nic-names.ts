@@ -28,7 +28,7 @@ export function isNamingFile(path: string): boolean {
 /** The names that `.link` files and udev rules give a host's NICs, whichever program configures them. `etc` is its copy of /etc. */
 export function listNicNames(tree: ConfigurationTree, etc: string, host: HostFacts): readonly NicName[] {
   const links = readLinkFiles(tree, etc, host);
-  const rules = readNamingRules(tree, etc);
+  const rules = readNamingRules(tree, etc).filter(({ isComputed }) => !isComputed);
   const placed = new Set(host.ports.flatMap(({ mac }) => mac ?? []));
   const byLinkFile = (port: KnownPort): readonly NicName[] => {
     for (const file of links) {
@@ -76,6 +76,10 @@ export function findOwnLinkFile(
 export interface RunningNic extends KnownPort {
   /** The `.link` file that udev has applied to it; null if it has no record. */
   readonly applied: string | null;
+  /** Whether a program has replaced the name that the kernel gave it. */
+  readonly isRenamed: boolean;
+  /** The name that each word of `NamePolicy=` would give it, as udev has recorded. */
+  readonly policyNames: ReadonlyMap<string, string>;
 }
 
 /** The file that decides a NIC's name at boot. */
@@ -98,8 +102,8 @@ export function findNamingFile(
   next?: string,
 ): NamingFile | null {
   const isOwn = (name: string | undefined): boolean => name === nic.name || name === (next ?? nic.name);
-  const rule = readNamingRules(tree, "etc").findLast(({ mac, name }) =>
-    mac === null ? isOwn(name) : mac === nic.mac,
+  const rule = readNamingRules(tree, "etc").findLast(
+    ({ mac, name, isComputed }) => !isComputed && (mac === null ? isOwn(name) : mac === nic.mac),
   );
   if (rule !== undefined) return { path: rule.source.file, name: rule.name, settings: null };
   const file = readLinkFiles(tree, "etc", host).find(
@@ -110,4 +114,20 @@ export function findNamingFile(
   if (file === undefined) return null;
   const name = file.hasNamePolicy ? null : (file.name?.value ?? null);
   return { path: file.source.file, name, settings: file.settings };
+}
+
+/**
+ * The path of a udev rule that computes this NIC's present name, and so wins over any `.link` file. udev does not record which rule has
+ * named a NIC. But one has if the name is neither the kernel's nor the one that follows from its `.link` file.
+ */
+export function findComputingRule(tree: ConfigurationTree, host: HostFacts, nic: RunningNic): string | null {
+  const naming = findNamingFile(tree, host, nic);
+  const file = readLinkFiles(tree, "etc", host).find(({ source }) => source.file === naming?.path);
+  const [ofPolicy] = (file?.policies ?? []).flatMap((policy) => nic.policyNames.get(policy) ?? []);
+  const isExplained = !nic.isRenamed || nic.name === (ofPolicy ?? file?.name?.value ?? naming?.name);
+  const rule = readNamingRules(tree, "etc").findLast(
+    ({ mac, name, isComputed }) =>
+      isComputed && (mac === null ? !isExplained && nic.name.startsWith(name) : mac === nic.mac),
+  );
+  return rule?.source.file ?? null;
 }

@@ -8,13 +8,17 @@ import { parseFiles } from "./parse-files.js";
 export interface LinkFile extends LinkDocument {
   /** The keys of `[Link]` that do more than name or describe a NIC. */
   readonly settings: readonly string[];
+  /** The words of `NamePolicy=`. */
+  readonly policies: readonly string[];
 }
 
-/** A udev rule that gives a fixed name. */
+/** A udev rule that gives a name. */
 export interface NamingRule {
   /** null if it chooses the NIC by something else. */
   readonly mac: string | null;
+  /** Of a computed name, the part before the first substitution. */
   readonly name: string;
+  readonly isComputed: boolean;
   readonly source: Source;
 }
 
@@ -27,7 +31,8 @@ export function readLinkFiles(tree: ConfigurationTree, etc: string, host: HostFa
     const sections = files.find(({ source }) => source.file === link.source.file)?.unit.sections ?? [];
     const entries = sections.flatMap(({ name, entries }) => (name === "Link" ? entries : []));
     const settings = entries.filter(({ key, value }) => !NO_SETTING.test(`${key}=${value}`));
-    return { ...link, settings: [...new Set(settings.map(({ key }) => key))] };
+    const policies = entries.findLast(({ key }) => key === "NamePolicy")?.value.split(/\s+/) ?? [];
+    return { ...link, settings: [...new Set(settings.map(({ key }) => key))], policies };
   });
 }
 
@@ -40,12 +45,16 @@ export function readNamingRules(tree: ConfigurationTree, etc: string): readonly 
   return listFiles(tree, etc, "udev/rules.d", /\.rules$/).flatMap((file) =>
     (tree.read(file) ?? "").split("\n").flatMap((line, index) => {
       const mac = /ATTRS?\{address\}=="([\da-f:]{17})"/.exec(line)?.[1] ?? null;
-      const name = /\bNAME:?="([^"%$]+)"/.exec(line)?.[1];
-      if (name === undefined || /^\s*#/.test(line)) return [];
-      return [{ mac, name, source: { file, line: index + 1, column: 1 } }];
+      const name = /\bNAME:?="([^"]+)"/.exec(line)?.[1];
+      if (name === undefined || /^\s*#/.test(line) || OF_LINK_FILE.test(name)) return [];
+      const fixed = name.replace(/[%$].*/, "");
+      return [{ mac, name: fixed, isComputed: fixed !== name, source: { file, line: index + 1, column: 1 } }];
     }),
   );
 }
+
+/** systemd's own rule passes on what a `.link` file has chosen. */
+const OF_LINK_FILE = /^(?:\$env|%E)\{ID_NET_NAME\}$/;
 
 /** A file hides those of its name in the directories before its own; systemd.link(5). */
 const DIRECTORIES = ["lib", "usr/lib", "usr/local/lib", "run", "etc"];

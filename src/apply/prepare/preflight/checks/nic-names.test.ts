@@ -24,7 +24,7 @@ const applied = (path: string): Files => ({ "run/udev/data/n2": `E:ID_NET_LINK_F
 const pinned = (text = link("Name=nic0")): Files => ({ [PIN]: text, ...applied(PIN) });
 
 /** Runs the host's script on these files. Returns the waiver of each finding, or else its text. */
-async function inspect(files: Files, path: string, text = link("Name=lan0")) {
+async function inspect(files: Files, path: string, text = link("Name=lan0"), isUsed = true) {
   const root = mkdtempSync(join(tmpdir(), "nic-names-"));
   onTestFinished(() => rmSync(root, { recursive: true }));
   const all: Files = {
@@ -48,7 +48,7 @@ async function inspect(files: Files, path: string, text = link("Name=lan0")) {
   const findings = await findLosingNames({
     program: programWith({ phases: [{ number: 1, steps, gate, expected: [] }] }),
     fleet: null,
-    guardedSteps: text.includes("Name=lan0") ? [{ host, renames: [{ from: "nic0", to: "lan0" }] }] : [],
+    guardedSteps: isUsed && text.includes("lan0") ? [{ host, renames: [{ from: "nic0", to: "lan0" }] }] : [],
     sessionOf: sessionsAnswering((_, script) =>
       execFileSync("sh", ["-c", script, "sh", root], { encoding: "utf8" }),
     ),
@@ -86,4 +86,43 @@ it("A new file may not take a NIC's other settings or its name away", async () =
   expect(await inspect({ ...pinned(), ...dropIn }, OURS)).toEqual(lost);
   expect(await inspect(pinned(), OURS, link("WakeOnLan=magic"))).toEqual(lost);
   expect(await inspect(pinned(), OURS, link("Name=nic0\nWakeOnLan=magic"))).toEqual([]);
+});
+
+const computing = (name: string, match = 'DRIVERS=="igb"'): Files => ({
+  [RULES]: `SUBSYSTEM=="net", ${match}, PROGRAM="/lib/udev/slot %k", NAME="${name}"\n`,
+  "usr/lib/udev/rules.d/80-net-setup-link.rules":
+    'NAME=="", ENV{ID_NET_NAME}!="", NAME="$env{ID_NET_NAME}"\n',
+  "sys/class/net/nic0/name_assign_type": "4\n",
+});
+const recorded = (...names: readonly string[]): Files => ({
+  "run/udev/data/n2": [`LINK_FILE=/${DEFAULT}`, ...names].map((each) => `E:ID_NET_${each}\n`).join(""),
+});
+
+it.each<readonly [string, Files, boolean]>([
+  ["no other file gives the name", computing("nic%c"), true],
+  [
+    "the policy gives another",
+    { ...computing("%c"), ...recorded("NAME_PATH=enp4s0", "NAME_MAC=nic0") },
+    true,
+  ],
+  ["it has the NIC's address", { ...computing("%c", `ATTR{address}=="${MAC}"`), ...pinned() }, true],
+  ["the policy gives the name", { ...computing("%c"), ...recorded("NAME_PATH=nic0") }, false],
+  ["an installer's file gives it", { ...computing("%c"), ...pinned() }, false],
+  ["the kernel gives it", { ...computing("%c"), "sys/class/net/nic0/name_assign_type": "1\n" }, false],
+  ["its names start differently", computing("ibmveth$result"), false],
+  ["it has another address", computing("%c", 'ATTR{address}=="52:54:00:00:00:02"'), false],
+])("Whether a rule that computes names stops a new name, if %s", async (_, files, stops) => {
+  expect(await inspect(files, OURS)).toEqual(stops ? ["nic-rule:h1:nic0"] : []);
+});
+
+it("A later rule gives a new name in spite of one that computes names", async () => {
+  const later = `SUBSYSTEM=="net", ATTR{address}=="${MAC}", NAME="lan0"`;
+  expect(await inspect(computing("%c"), "etc/udev/rules.d/99-nic0.rules", later)).toEqual([]);
+});
+
+it("The new name of a NIC that no other file uses is checked too", async () => {
+  const text = link("Name=lan0");
+  expect(await inspect(computing("%c"), OURS, text, false)).toEqual(["nic-rule:h1:nic0"]);
+  expect(await inspect(pinned(), LATE, text, false)).toEqual([expect.stringContaining(PIN)]);
+  expect(await inspect(pinned(), OURS, text, false)).toEqual([]);
 });

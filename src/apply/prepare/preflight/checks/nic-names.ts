@@ -1,22 +1,31 @@
 import { readFileSync } from "node:fs";
-import { filesOf, textOf } from "#apply/engine/index.js";
+import { filesOf } from "#apply/engine/index.js";
 import { packagePath } from "#disk/index.js";
-import { findNamingFile, isNamingFile, type NamingFile, type RunningNic } from "#formats/networkd/index.js";
+import {
+  findComputingRule,
+  findNamingFile,
+  isNamingFile,
+  type NamingFile,
+  type RunningNic,
+} from "#formats/networkd/index.js";
 import { askHost, inParallel, TOOL_PATH } from "#hosts/probe/index.js";
-import { type HostFacts, type HostId, linkName, treeOf } from "#model/index.js";
+import { type HostFacts, type HostId, linkName, overlayTree, treeOf } from "#model/index.js";
 import { parseMac } from "#model/ip/index.js";
 import { fewQuoted } from "#model/text/index.js";
 import type { GuardedStep } from "#plan/file/index.js";
 import { wordOfLink } from "#simulate/boot/index.js";
 import type { CheckContext, PreflightFinding } from "./check.js";
 import { failed, nameOf, unanswered } from "./finding.js";
-import { parseHostFiles, UNREADABLE } from "./host-files.js";
+import { findNewTexts, parseHostFiles, UNREADABLE } from "./host-files.js";
 
 const SCRIPT = packagePath("host/read/nic-names.sh");
 const QUESTION_MS = 20_000;
 
 /** netplan writes these anew at each boot, from files in which the plan replaces the old names. */
 const OF_NETPLAN = /^run\/.*\/\d+-netplan-[^/]+$/;
+
+/** A value of `name_assign_type`; include/uapi/linux/netdevice.h. */
+const NET_NAME_RENAMED = "4";
 
 /** Texts by their paths, without the leading slash. */
 type Files = ReadonlyMap<string, string>;
@@ -52,28 +61,47 @@ async function inspectHost(context: NamingRun, id: HostId): Promise<readonly Pre
   const stated = context.fleet?.hosts.find((host) => host.id === id)?.configuration[0]?.host;
   const host: HostFacts = { id, os: "debian", versions: {}, ...stated, ports };
   const renames = (context.guardedSteps ?? []).flatMap((step) => (step.host === id && step.renames) || []);
-  const then = writeFiles(context, id, followInNetplan(now, renames));
+  const written = findNewTexts(context.program, id);
+  const then = overlayTree(treeOf(followInNetplan(now, renames)), written);
+  // A plan lists only the names that other files use.
+  const findNewName = (nic: RunningNic): string | undefined => {
+    const alone = overlayTree(treeOf(new Map()), written);
+    const name = findNamingFile(alone, host, { ...nic, applied: null })?.name ?? nic.name;
+    return renames.find(({ from }) => from === nic.name)?.to ?? (name === nic.name ? undefined : name);
+  };
   return ports.flatMap((nic) => {
-    const name = renames.find(({ from }) => from === nic.name)?.to;
+    const name = findNewName(nic);
     const before = findNamingFile(treeOf(now), host, nic);
     // What udev has applied says nothing about a file that is generated anew.
     const applied = nic.applied ?? "";
-    const isOutdated = OF_NETPLAN.test(applied) && then.get(applied) !== now.get(applied);
-    const after = findNamingFile(treeOf(then), host, isOutdated ? { ...nic, applied: null } : nic, name);
+    const isOutdated = OF_NETPLAN.test(applied) && then.read(applied) !== (now.get(applied) ?? null);
+    const after = findNamingFile(then, host, isOutdated ? { ...nic, applied: null } : nic, name);
     if (name !== undefined && after?.name !== name) return refuseName(nic, name, after);
-    const isDisplaced = before !== null && then.has(before.path) && after !== null && !now.has(after.path);
+    const rule = findComputingRule(treeOf(now), host, nic);
+    // A later rule may give the new name, and an edited one may leave the NIC alone.
+    const isRuled = rule !== null && after?.settings !== null && then.read(rule) === now.get(rule);
+    if (name !== undefined && isRuled) return objectToRule(id, nic, rule);
+    const isDisplaced =
+      before !== null && then.read(before.path) !== null && after !== null && !now.has(after.path);
     return isDisplaced ? findLostSettings(id, nic, before, after) : [];
   });
 }
 
 function parseNics(output: string): readonly RunningNic[] {
   const [list = ""] = output.split("\u0001");
-  return [...list.matchAll(/^(\S+) (\S+) (\S+) (\S.*)$/gm)].map(
-    ([, name = "", mac = "", driver = "", file = ""]) => ({
+  return [...list.matchAll(/^(\S+) (\S+) (\S+) (\S+) (\S+) (\S.*)$/gm)].map(
+    ([, name = "", mac = "", driver = "", assigned, policies = "", file = ""]) => ({
       name: linkName(name),
       mac: parseMac(mac),
       driver: driver === "-" ? null : driver,
       applied: file === "-" ? null : file.slice(1),
+      isRenamed: assigned === NET_NAME_RENAMED,
+      policyNames: new Map(
+        [...policies.matchAll(/([A-Z]+)=([^,-][^,]*)/g)].map(([, key = "", value = ""]) => [
+          key.toLowerCase(),
+          value,
+        ]),
+      ),
     }),
   );
 }
@@ -84,19 +112,8 @@ function followInNetplan(files: Files, renames: readonly { from: string; to: str
   return new Map([...files].map(([path, text]) => [path, OF_NETPLAN.test(path) ? follow(text) : text]));
 }
 
-function writeFiles({ program }: NamingRun, id: HostId, files: Files): Files {
-  const written = new Map(files);
-  const steps = program.phases.flatMap((phase) => phase.steps).filter(({ host }) => host === id);
-  for (const file of steps.flatMap(filesOf)) {
-    const text = textOf(file);
-    if (text === null) written.delete(file.path.slice(1));
-    else written.set(file.path.slice(1), text);
-  }
-  return written;
-}
-
 function refuseName({ name, mac }: RunningNic, next: string, winner: NamingFile | null): PreflightFinding {
-  const why = `\`${name}\` would not get the name \`${next}\`, which the new files use`;
+  const why = `\`${name}\` would not get the name \`${next}\``;
   if (winner === null)
     return failed(
       `${why}: no file matches it. Its permanent MAC address is ${mac ?? "not known"}.`,
@@ -104,6 +121,15 @@ function refuseName({ name, mac }: RunningNic, next: string, winner: NamingFile 
       null,
     );
   return failed(`${why}: udev applies \`/${winner.path}\` to it.`, adviseCopy(winner), null);
+}
+
+function objectToRule(host: HostId, { name, mac }: RunningNic, rule: string): PreflightFinding {
+  const own = `SUBSYSTEM=="net", ACTION=="add", ATTR{address}=="${mac ?? "MAC"}", NAME="${name}"`;
+  return failed(
+    `\`${name}\` would keep its name, because the udev rule in \`/${rule}\` computes it, and wins over a \`.link\` file.`,
+    `Put \`${own}\` in \`/etc/udev/rules.d/99-${name}.rules\` on the host and in your checkout, and plan again.`,
+    nameOf("nic-rule", host, name),
+  );
 }
 
 function findLostSettings(
