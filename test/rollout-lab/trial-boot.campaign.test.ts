@@ -55,6 +55,23 @@ beforeAll(async () => {
 }, HOUR);
 afterAll(() => site.remove(), HOUR);
 
+it("`--reboot first` tries each distinct change, also one that writes a typed route, and says so", async () => {
+  const route = "10.61.0.0/16 via 10.10.0.1";
+  await site.on("a", `ip route add ${route}`);
+  const changes = `{ hosts: [a, b], routes: { add: [${route}] } }, { hosts: b, prefix: 23 }`;
+  site.write("change.yaml", `{ version: 1, changes: [${changes}] }`);
+  const said = (await site.sh(`pointsman apply --change change.yaml --reboot first ${RUN} 2>&1`)).replace(
+    /\s+/g,
+    " ",
+  );
+  expect(said).toContain("plus the time of its reboots");
+  expect(said).toContain("its present files, which lack the route");
+  expect(said.match(/\w+(?=`? has booted from the new files)/g)).toEqual(expect.arrayContaining(["a", "b"]));
+  expect(await site.on("a", "ip route")).toContain(route);
+  await site.sh(`pointsman rollback ${RUN}`);
+  await site.on("a", `ip route del ${route}`);
+});
+
 const KILLS = (["begun", "passed"] as const).flatMap((step) =>
   (["before", "after"] as const).map((when) => ({ step, when })),
 );
