@@ -37,9 +37,10 @@ export function findOtherEdit(change: NameChange, followed: readonly RenamedNic[
 /** udev may have kept the old name as an alternative one. Linux before 6.2 renames only an interface that is down. */
 const RENAME = [
   'ip link property del dev "$link" altname "$name" 2>/dev/null',
+  'state=$(if [ -n "$(ip link show dev "$link" up)" ]; then echo up; else echo down; fi)',
   'ip link set dev "$link" down',
-  'ip link set dev "$link" name "$name" || { ip link set dev "$link" up; exit 1; }',
-  'ip link set dev "$name" up',
+  'ip link set dev "$link" name "$name" || { ip link set dev "$link" "$state"; exit 1; }',
+  'ip link set dev "$name" "$state"',
 ].join("; ");
 
 /**
