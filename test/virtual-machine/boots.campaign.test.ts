@@ -122,3 +122,54 @@ describe.each([
     expect(await check()).not.toContain("bond-not-redundant");
   });
 });
+
+describe("NICs that a vendor's files name", () => {
+  const PIN = "/usr/local/lib/systemd/network/50-pmx-nic0.link";
+  const APPLY = `pointsman apply plan.json --guarded --reboot first --sync ${RUN}`;
+  let vm: VirtualMachine;
+
+  beforeAll(async () => {
+    process.stdout.write(`Commands and their output are in ${log}\n`);
+    vm = new VirtualMachine("vendor", log);
+    await vm.turnOn();
+    await vm.sh('pointsman init vm --ssh-config "$SSH_CONFIG"');
+  }, HOUR);
+  afterAll(() => vm.remove(), HOUR);
+
+  const plan = (): Promise<string> =>
+    vm.sh(`echo '{ version: 1, changes: [{ hosts: vm, rename: { nic0: lan0, em1: lan1 } }] }' >change.yaml
+      pointsman plan --refresh --change change.yaml -o plan.json`);
+  /** The bridge's port, through which the login arrives, and the file that udev has applied to it. */
+  const readPort = (): Promise<string> =>
+    vm.on(`port=$(ls /sys/class/net/vmbr0/brif)
+      echo $port $(udevadm info -q property --property ID_NET_LINK_FILE --value /sys/class/net/$port)`);
+
+  it("a rule that computes a name is the only objection to new names, and its advice can be followed", async () => {
+    await plan();
+    const { code, stdout, stderr } = await vm.attempt(APPLY);
+    const said = `${stdout}${stderr}`.replaceAll(/\s+/g, " ");
+    expect(code).toBe(EXIT.refused);
+    expect(said.match(/--accept [^`]+/g)).toEqual(["--accept nic-rule:vm:em1"]);
+    const [, rule, path] = /Put `(.*?)` in `(.*?)`/.exec(said) ?? [];
+    await vm.on(`echo '${rule}' >${path}`);
+    await vm.sh(`echo '${rule}' | install -D -m 644 /dev/stdin hosts/vm${path}`);
+  });
+
+  it("the new names then pass their trial boot, and a rollback gives the old ones back for good", async () => {
+    expect(await readPort()).toBe(`nic0 ${PIN}`);
+    const before = await vm.on(STATE);
+    await plan();
+    expect(await vm.sh(APPLY)).not.toMatch(/has changed/);
+    expect(await readPort()).toBe("lan0 /etc/systemd/network/00-pointsman-lan0.link");
+    expect((await vm.on(STATE)).split("\n").toSorted()).toEqual(
+      before.replaceAll("nic0", "lan0").replaceAll("em1", "lan1").split("\n").toSorted(),
+    );
+    // The initramfs still has only the vendor's file.
+    expect(await vm.on("dmesg")).toMatch(/nic0: renamed from eth\d.*lan0: renamed from nic0/s);
+
+    await vm.sh(`pointsman rollback ${RUN}`);
+    expect(await vm.on(`sleep 5; ${STATE}`)).toBe(before);
+    await vm.reboot();
+    expect([await readPort(), await vm.on(STATE)]).toEqual([`nic0 ${PIN}`, before]);
+  });
+});

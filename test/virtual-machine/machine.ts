@@ -20,7 +20,7 @@ export class VirtualMachine {
   /** The file that gets each command with its output. */
   readonly log: string;
 
-  constructor(tool: "netplan" | "ifupdown2", log: string) {
+  constructor(tool: "netplan" | "ifupdown2" | "vendor", log: string) {
     this.#tool = tool;
     this.log = log;
     mkdirSync(join(this.#folder, "site"));

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# up.sh ROOT FOLDER netplan|ifupdown2: makes what is missing of a lab, and turns its machine on.
+# up.sh ROOT FOLDER netplan|ifupdown2|vendor: makes what is missing of a lab, and turns its machine on.
 # The namespaces are named after FOLDER. None is wired to this machine's network, and the router has no default route.
 set -euo pipefail
 root=$1 folder=$2 tool=$3
@@ -33,6 +33,20 @@ make_network() {
   at operator ip route add default via 10.50.0.1
 }
 
+# The installer of Proxmox VE 9.1 pins each NIC like this. The initramfs gets the file too, which needs a hook on Debian 12.
+# The other NIC gets its name from a rule that computes it, as that of biosdevname does.
+name_as_vendors_do() { # TREE
+  local pins=/usr/local/lib/systemd/network
+  printf '%s\n' '[Match]' MACAddress=52:54:00:00:01:04 Type=ether '' '[Link]' Name=nic0 |
+    install -D -m 644 /dev/stdin "$1$pins/50-pmx-nic0.link"
+  printf '%s\n' '#!/bin/sh' "[ \"\$1\" = prereqs ] || install -D -m 644 -t \"\$DESTDIR$pins\" $pins/*.link" |
+    install -m 755 /dev/stdin "$1/etc/initramfs-tools/hooks/pins"
+  echo 'SUBSYSTEM=="net", ACTION=="add", DRIVERS=="virtio_net", PROGRAM="/bin/echo em1", NAME="%c"' \
+    >"$1/usr/lib/udev/rules.d/71-board.rules"
+  sed -i -e s/ens4/nic0/ -e '/inet manual/a iface em1 inet manual' "$1/etc/network/interfaces"
+  chroot "$1" update-initramfs -u >/dev/null
+}
+
 make_disk() {
   local tree=$folder/tree
   cp -a "$root" "$tree"
@@ -55,6 +69,7 @@ make_disk() {
     cp "$(dirname "$0")/interfaces" "$tree/etc/network/interfaces"
     systemctl -q --root="$tree" enable networking
   fi
+  if [ "$tool" = vendor ]; then name_as_vendors_do "$tree"; fi
   mke2fs -q -t ext4 -E lazy_itable_init=0 -d "$tree" "$folder/disk" 2G >/dev/null
   rm -rf "$tree"
 }
