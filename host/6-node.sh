@@ -50,7 +50,8 @@ variable() { case $started in *"variable $1="*) say "$started" | sed -n "s/^vari
 flag() { # the values of --$1 and -$2 on the command line
   say "$started" | awk -v name="^--?($1|$2)" '!sub(/^word /, "") { next } is_next { print } { is_next = $0 ~ name "$" } sub(name "=", "") { print }'
 }
-drop_ins() { names "$config.d" '' | grep -i -E '\.ya?ml$'; }
+# k3s also reads hidden files, in the order of their bytes (pkg/configfilearg/parser.go, dotDFiles).
+drop_ins() { ls -A "$config.d/" 2>/dev/null | grep -i -E '\.ya?ml$'; }
 # Prints the values of setting $1 (flag -$2), one per line, ignoring our drop-in. A later file replaces the setting; `key+:` and flags
 # append (k3s, pkg/configfilearg). Rancher writes its file as JSON, which is YAML too.
 stated() {

@@ -62,6 +62,16 @@ describe("The address that a node's configuration states", () => {
     expect(nodeIps(files)).toEqual(["10.0.0.2"]);
   });
 
+  it.each([
+    [{ ".site.yaml": "10.0.0.2" }, "10.0.0.2"],
+    [{ ".site.yaml": "10.0.0.2", "00-site.yaml": "10.0.0.3" }, "10.0.0.3"],
+    [{ ".site.yaml": "10.0.0.2", "-site.yaml": "10.0.0.3" }, "10.0.0.2"],
+    [{ ".site.yaml.swp": "10.0.0.2" }, "10.0.0.1"],
+  ])("takes hidden drop-ins in their place, as k3s does: %j", (dropIns, expected) => {
+    const files = Object.entries(dropIns).map(([name, ip]) => [`config.yaml.d/${name}`, `node-ip: ${ip}`]);
+    expect(nodeIps({ "config.yaml": "node-ip: 10.0.0.1", ...Object.fromEntries(files) })).toEqual([expected]);
+  });
+
   it.each(["--node-ip 10.0.0.2", "--node-ip=10.0.0.2,fd00::2", "-i 10.0.0.2"])("adds `%s` to it", (flags) => {
     expect(nodeIps({ "config.yaml": "node-ip: 10.0.0.1" }, flags)).toEqual([
       "10.0.0.1",

@@ -151,7 +151,7 @@ export const FILE_SOURCES: readonly FileSource[] = [
     new RegExp(
       String.raw`${NODE_PROGRAM_PATTERN}/config\.yaml(\.d/[^/]+)?$|${NODE_PROGRAM_PATTERN}[^/]*\.service(\.env|\.d/[^/]+)?$|kubeadm-flags\.env$`,
     ),
-    `${both("CONFIG/config.yaml", "CONFIG/config.yaml.d/*.yaml", "/etc/systemd/system/%*.service", "/etc/systemd/system/%*.service.env", "/etc/systemd/system/%*.service.d/*.conf")} /var/lib/kubelet/kubeadm-flags.env /etc/default/kubelet`,
+    `${both("CONFIG/config.yaml", "CONFIG/config.yaml.d/*.y*ml", "CONFIG/config.yaml.d/.*.y*ml", "/etc/systemd/system/%*.service", "/etc/systemd/system/%*.service.env", "/etc/systemd/system/%*.service.d/*.conf")} /var/lib/kubelet/kubeadm-flags.env /etc/default/kubelet`,
     {
       keys: "server|node-ip|node-external-ip|advertise-address|bind-address|tls-san|datastore-endpoint|etcd-s3-endpoint|flannel-iface|K3S_URL",
     },
