@@ -12,7 +12,13 @@ if [ "$verb" = within ]; then
   case ${2:-} in '' | *[!0-9]*) usage "expected seconds, found \`${2:-}\`" ;; esac
   s=$2
   shift 2
-  ! command -v timeout >/dev/null || exec timeout -s KILL "$s" /bin/sh "$0" "$@"
+  if command -v timeout >/dev/null; then
+    { timeout -s KILL "$s" /bin/sh "$0" "$@" <&3 3<&- & } 3<&0
+    wait $! 2>/dev/null
+    code=$?
+    [ "$code" != 124 ] || kill -9 "-$!" 2>/dev/null # the Rust coreutils kill only the command, and leave the rest of its group
+    exit "$code"
+  fi
   start_of $$ && born=$start
   (end_after "$s" $$ "$born" </dev/null >/dev/null 2>&1 &) # OpenWrt has no `timeout`
   exec /bin/sh "$0" "$@"

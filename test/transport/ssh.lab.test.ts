@@ -11,6 +11,7 @@ import {
 } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
+import { readHostProgram } from "#apply/prepare/index.js";
 import { openSshReach, type Reach, type SshReachOptions, sudoersFor } from "#hosts/transport/index.js";
 import { type HostSession, hostId, type Unreachable } from "#model/index.js";
 import { livingOf, pidsIn, shellPid } from "../contract/session-contract.js";
@@ -20,6 +21,12 @@ const HOST = hostId("alpha");
 const TIMEOUT_MS = 20_000;
 /** For logins through jump hosts on a busy machine. */
 const PATIENT = { connectSeconds: 60 } as const;
+
+/** `test/userlands` also runs these tests with sudo-rs. */
+const IS_SUDO_RS = spawnSync("sudo", ["--version"], { encoding: "utf8" }).stdout.startsWith("sudo-rs");
+const [WITHOUT_RULE, WITHOUT_PASSWORD] = IS_SUDO_RS
+  ? [`I'm sorry ${USER}. I'm afraid I can't do that`, "interactive authentication is required"]
+  : ["a password is required", "a password is required"];
 
 describe("sessions over SSH", { timeout: 120_000 }, () => {
   let network: SshNetwork;
@@ -424,7 +431,7 @@ describe("sessions over SSH", { timeout: 120_000 }, () => {
       expect(await refusalOf(reach, "change")).toEqual({
         login: "not-root",
         kind: "refused",
-        why: "Cannot run the host program as root on `alpha`: the user is not root and sudo failed: `sudo: a password is required`.",
+        why: `Cannot run the host program as root on \`alpha\`: the user is not root and sudo failed: \`sudo: ${WITHOUT_RULE}\`.`,
         hint: expect.stringContaining("--sudoers USER"),
       });
     });
@@ -442,11 +449,13 @@ describe("sessions over SSH", { timeout: 120_000 }, () => {
       beforeAll(async () => {
         await network.stopServers();
         const text = sudoers.ok ? sudoers.value : "";
-        await network.serve("s", "server", { sudoers: `Defaults listpw=always\n${text}` });
+        const defaults = IS_SUDO_RS ? "" : "Defaults listpw=always\n";
+        await network.serve("s", "server", { sudoers: defaults + text });
         await network.serve("j", "jump");
         const root = await sessionOf(reachOf(ADDRESS.server), "change");
-        const program =
-          '#!/bin/sh\nif [ "$1" = within ]; then s=$2; shift 2; exec timeout -s KILL "$s" /bin/sh "$0" "$@"; fi; echo "$(id -u) $*"; [ "$1" != stage ] || cat; if [ "$1" = switch ]; then sleep 300 & echo $$ $! >"$2"; wait; fi';
+        // The real program up to its time limit, which it has before it looks at the subcommand.
+        const [start] = readHostProgram().text.split(/^case \$S in$/m);
+        const program = `${start}echo "$(id -u) $*"; [ "$1" != stage ] || cat; if [ "$1" = switch ]; then sleep 300 & echo $$ $! >"$2"; wait; fi`;
         await root.run({
           words: [
             "sh",
@@ -496,7 +505,8 @@ describe("sessions over SSH", { timeout: 120_000 }, () => {
         });
       });
 
-      it("runs it by a sudoers file that was printed before, too", async () => {
+      // sudo-rs has never accepted its patterns.
+      it.skipIf(IS_SUDO_RS)("runs it by a sudoers file that was printed before, too", async () => {
         writeFileSync(network.path("sudoers-s/pointsman"), PRINTED_BEFORE, { mode: 0o440 });
         change = await sessionOf(reachOf(`${USER}@${ADDRESS.server}`), "change");
         expect(await change.run(host("claim", "run"))).toMatchObject({ code: 0, stdout: "0 claim run\n" });
@@ -508,7 +518,7 @@ describe("sessions over SSH", { timeout: 120_000 }, () => {
         writeFileSync(later, `${USER} ALL=(ALL) ALL\n`, { mode: 0o440 });
         const refusal = await refusalOf(reachOf(`${USER}@${ADDRESS.server}`), "change");
         rmSync(later);
-        expect(refusal.why).toContain("sudo failed: `sudo: a password is required`");
+        expect(refusal.why).toContain(`sudo failed: \`sudo: ${WITHOUT_PASSWORD}\``);
       });
 
       it("kills a command running as root in time, with its children", async () => {
