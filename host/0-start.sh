@@ -47,6 +47,10 @@ case $0 in
   *) S=/var/lib/pointsman ;;
 esac
 S=${POINTSMAN_STATE:-$S}
+# How a unit starts this program. Under SELinux, a unit that starts with a shell is an init script, whose `ip`, `iptables` and `nft` are
+# confined: they can use no file of the state directory, not even through a redirection. After any other program, they work as in a login
+# (Fedora's selinux-policy, init.te: `initrc_t` and `unconfined_service_t`).
+UNIT_SHELL='/usr/bin/env /bin/sh'
 PROFILE=/nix/var/nix/profiles/system
 verb=${1:-} unwritable='' unchecked='' tried='' retry_note=''
 

@@ -102,13 +102,15 @@ apart() {
   fi
   POINTSMAN_APART=1 POINTSMAN_STATE=$S
   export POINTSMAN_APART POINTSMAN_STATE
-  set -- /bin/sh "$0" "$verb" "$@"
+  set -- "$0" "$verb" "$@"
   if [ -n "$is_long" ] && has_systemd; then
     # A shutdown waits for it too, because SIGCONT does not kill.
     set -- systemd-run --quiet --collect --pipe --wait --unit="pointsman-$ID-$verb-$$" -p KillSignal=SIGCONT -p TimeoutStopSec=15min \
-      -p IgnoreOnIsolate=yes --setenv=POINTSMAN_APART=1 --setenv=POINTSMAN_STATE="$S" --setenv=PATH="$PATH" -- "$@"
+      -p IgnoreOnIsolate=yes --setenv=POINTSMAN_APART=1 --setenv=POINTSMAN_STATE="$S" --setenv=PATH="$PATH" -- $UNIT_SHELL "$@"
   elif command -v setsid >/dev/null; then
-    set -- setsid "$@"
+    set -- setsid /bin/sh "$@"
+  else
+    set -- /bin/sh "$@"
   fi
   out=$({ "$@" </dev/null 2>/dev/null; say $?; } &) # orphaned: without setsid, ending a request kills its process tree
   code=${out##*"$NL"}

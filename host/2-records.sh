@@ -130,7 +130,7 @@ start_timer_unit() { # UNIT UPTIME
     --timer-property=AccuracySec=100ms --collect --slice=-.slice \
     --timer-property=DefaultDependencies=no --timer-property=IgnoreOnIsolate=yes -p DefaultDependencies=no -p IgnoreOnIsolate=yes \
     -p Restart=on-failure -p RestartSec=1s -p StartLimitIntervalSec=0 -p OOMScoreAdjust=-1000 \
-    --setenv=POINTSMAN_STATE="$S" --setenv=PATH="$PATH" -- /bin/sh "$S/records/$ID/program" expire "$ID" >/dev/null
+    --setenv=POINTSMAN_STATE="$S" --setenv=PATH="$PATH" -- $UNIT_SHELL "$S/records/$ID/program" expire "$ID" >/dev/null
 }
 # A loop exits by itself within a second after its record is finished.
 stop_timer() { case ${1:-loop} in loop) ;; *) systemctl stop "$1.timer" 2>/dev/null || : ;; esac; }

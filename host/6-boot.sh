@@ -31,7 +31,7 @@ tend_boot_unit() {
   printf '%s\n' '[Unit]' 'Description=Steps of a change by Pointsman that is under way' \
     'Wants=network-online.target' 'After=network-online.target' "RequiresMountsFor=$S" \
     "Before=$NODE_UNIT_FILES$(list_renamed_units | awk '{ printf " %s.service", $0 }')" \
-    '[Service]' 'Type=oneshot' "Environment=POINTSMAN_STATE=$S" "ExecStart=/bin/sh $S/pointsman-host booted" | install_unit "$BOOT_UNIT" multi-user
+    '[Service]' 'Type=oneshot' "Environment=POINTSMAN_STATE=$S" "ExecStart=$UNIT_SHELL $S/pointsman-host booted" | install_unit "$BOOT_UNIT" multi-user
 }
 install_unit() { # NAME TARGET, with the text on standard input
   wanted=$UNITS/$2.target.wants unit=$(cat)

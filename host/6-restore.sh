@@ -64,7 +64,7 @@ restore_unit() {
     'Before=networking.service nftables.service ufw.service netfilter-persistent.service firewall.service cloud-init-local.service'
   # Any other file system may need devices and modules first.
   [ "$mounts" != '/ ' ] || say 'Before=systemd-udev-trigger.service systemd-modules-load.service'
-  printf '%s\n' '[Service]' Type=oneshot TimeoutStartSec=2min "Environment=POINTSMAN_STATE=$S" "ExecStart=/bin/sh $R/program restore"
+  printf '%s\n' '[Service]' Type=oneshot TimeoutStartSec=2min "Environment=POINTSMAN_STATE=$S" "ExecStart=$UNIT_SHELL $R/program restore"
 }
 mount_of_target() { mount_of "$target"; }
 restore() {

@@ -120,7 +120,7 @@ trial_unit() { # SECONDS
   printf '%s\n' '[Unit]' 'Description=Boot from the old network files unless Pointsman confirms this boot' \
     DefaultDependencies=no IgnoreOnIsolate=yes After=systemd-remount-fs.service "RequiresMountsFor=$S" \
     '[Service]' Restart=on-failure OOMScoreAdjust=-1000 "Environment=POINTSMAN_STATE=$S" \
-    "ExecStart=/bin/sh $R/program trial-boot $ID expire $1"
+    "ExecStart=$UNIT_SHELL $R/program trial-boot $ID expire $1"
 }
 reboot_now() { # PAUSE, as for `ask_for_reboot`
   if is_going_down; then return 0; fi

@@ -42,6 +42,10 @@ describe("The text of the host program", () => {
     expect(defined.filter((name) => used.has(name) && !onlyNamed.includes(name))).toEqual([]);
   });
 
+  it("starts no unit with a shell, which SELinux would take for an init script", () => {
+    expect(new Set(CODE.match(/(?<="ExecStart=)\S+/g))).toEqual(new Set(["$UNIT_SHELL"]));
+  });
+
   it("defines no function twice", () => {
     const names: readonly string[] = CODE.match(/^\w+(?=\(\))/gm) ?? [];
     expect(names.filter((name, index) => names.indexOf(name) !== index)).toEqual([]);

@@ -1,4 +1,5 @@
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { readFileSync } from "node:fs";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { parseArmed, parseStatus, whyOf } from "#apply/engine/index.js";
 import { type LabFile, labKill, labReboot, labStart } from "#hosts/lab/index.js";
 import { testPlaces } from "../lab-hosts/places.js";
@@ -91,6 +92,28 @@ async function tidy(host: RemoteHost, ...ids: readonly string[]): Promise<void> 
     await must(host, "release", id);
   }
 }
+
+describe("A host on which SELinux confines the `ip` of init scripts", () => {
+  it("uses the files of the state directory in an activation, and in the timer's undo", async () => {
+    const [wrapper, kept] = ["/usr/local/sbin/ip", "/var/lib/routes"];
+    const text = readFileSync(new URL("confined-ip.sh", import.meta.url), "utf8");
+    await deb.sh(`cat >${wrapper}; chmod 755 ${wrapper}`, text);
+    onTestFinished(async () => void (await deb.sh(`rm -f ${wrapper} ${kept}`)));
+    expect(await deb.sh(`systemd-run -q --wait /bin/sh -c 'ip route >${kept}'; cat ${kept}`)).toBe("");
+
+    const undo = `echo route >"$SAVED/ask"; ${wrapper} -batch - <"$SAVED/ask" >${kept}`;
+    await deb.stage("label-p1", guarded(`${wrapper} route >${kept}`, undo));
+    await must(deb, "arm", "label-p1", "600");
+    await must(deb, "switch", "label-p1");
+    const activated = await deb.sh(`cat ${kept}; rm ${kept}`);
+    await deb.run(["extend", "label-p1", "1"]);
+    await until(async () => (await recordOf(deb, "label-p1")).state === "reverted");
+    const undone = await deb.sh(`cat ${kept}`);
+    await tidy(deb, "label-p1");
+    const routes = expect.stringContaining("10.9.0.0/24 dev eth0");
+    expect({ activated, undone }).toEqual({ activated: routes, undone: routes });
+  });
+});
 
 describe("The rollback timer of a host with systemd", () => {
   it("replaces the timer that a killed `arm` has left", async () => {
