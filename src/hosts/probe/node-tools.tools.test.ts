@@ -5,15 +5,15 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { withNodeTools } from "./node-tools.js";
-import { parseHost } from "./state/parse-host.js";
+import { type HostFiles, parseHost } from "./state/parse-host.js";
 import { readCollectScript } from "./state/script.js";
 
 const RULES = '{"nftables": []}';
 
 /** A k3s whose own environment is erased, and whose child has a directory with `nft` on its PATH. */
-async function startNode(): Promise<number | undefined> {
+async function startNode(nft = `echo '${RULES}'`): Promise<number | undefined> {
   const folder = mkdtempSync(join(tmpdir(), "pointsman-node-tools-"));
-  writeFileSync(join(folder, "nft"), `#!/bin/sh\necho '${RULES}'\n`);
+  writeFileSync(join(folder, "nft"), `#!/bin/sh\n${nft}\n`);
   chmodSync(join(folder, "nft"), 0o755);
   const node = spawn("/bin/sh", ["-c", `PATH=${folder} /bin/sh -c 'echo ready; read -r _'; :`], { env: {} });
   onTestFinished(() => {
@@ -25,11 +25,11 @@ async function startNode(): Promise<number | undefined> {
 }
 
 /** The host's own `nft` is hidden. Of the node's services, only one may run. */
-function collectRules(main: number | undefined): string | undefined {
+function collect(main: number | undefined): HostFiles {
   const host = `
 systemctl() { [ "$1" != show ] || printf 'MainPID=0\\n\\nMainPID=${main}\\n'; }
 grep() { case $* in *kallsyms*) echo nft_do_chain ;; *) env grep "$@" ;; esac; }
-nft() { PATH=\${PATH##*:} /usr/bin/env nft; }
+nft() { PATH=\${PATH##*:} /usr/bin/env nft "$@"; }
 command() { case $2 in nft) [ -x "\${PATH##*:}/nft" ] ;; *) type "$2" ;; esac; }
 `;
   const printed = execFileSync("sh", {
@@ -37,13 +37,22 @@ command() { case $2 in nft) [ -x "\${PATH##*:}/nft" ] ;; *) type "$2" ;; esac; }
     encoding: "utf8",
     maxBuffer: 2 ** 28,
   });
-  return parseHost(printed).files.get("nft.json")?.trim();
+  return parseHost(printed);
 }
 
 it("A node without `nft` is read with that of its k3s, but never with that of another process", async () => {
   const main = await startNode();
-  expect(collectRules(main)).toBe(RULES);
-  expect(collectRules(0)).toBeUndefined();
+  expect(collect(main).files.get("nft.json")?.trim()).toBe(RULES);
+  expect(collect(0).files.has("nft.json")).toBe(false);
+});
+
+it.each([
+  ["no", "no-tool"],
+  ["yes", "failed"],
+])("An `nft` of k3s that has `json: %s` and prints no rules is reported as `%s`", async (json, why) => {
+  const version = `nftables v1.0.8 (Old Doc Yak #2)\n  cli:\t\tno\n  json:\t\t${json}\n  minigmp:\tno`;
+  const main = await startNode(`[ "$1" = -V ] && echo '${version}'`);
+  expect(collect(main).unread).toContainEqual({ file: "nft.json", why });
 });
 
 /** Starts a process with the name of Calico's agent. Returns what `ipset save` then runs. */

@@ -23,7 +23,7 @@ import { COMPONENTS_SCRIPT } from "./components.js";
  * (net/ipv4/netfilter/ip_tables.c, ip_tables_net_init).
  * - No file lists the nf_tables tables. But if a kernel shows its symbols and none is from nf_tables, it is neither built in nor
  * loaded.
- * - k3s bundles the tools that a host lacks (k3s-root#66).
+ * - k3s bundles the tools that a host lacks (k3s-root#66). Its older `nft` prints no JSON (k3s#12852), and so counts as missing.
  * - etcd serves its metrics on loopback port 2381 (094D) under k3s, RKE2 and kubeadm alike.
  * - If the br_netfilter sysctls are missing, it is not loaded.
  * - WireGuard's secret keys never leave the host.
@@ -121,8 +121,7 @@ done
 PATH=$PATH:$k3s/aux:$k3s
 { has nft && has ipset; } || add_node_tools
 has ipset || borrow_ipset
-nft=nft
-case $(command -v nft) in "$k3s"/*) if nft -V 2>/dev/null | grep -q 'json:.*no'; then nft=nft-with-json; fi ;; esac
+if nft -V 2>/dev/null | grep -q 'json:.*no'; then nft=nft-with-json; else nft=nft; fi
 nf_rules nft.json $nft -j list ruleset
 rules ipset.txt ipset save
 settings() {
