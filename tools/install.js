@@ -21,6 +21,7 @@ const PACKAGE_OF_COMMAND = new Map([
   ["iptables-legacy", "iptables"],
   ["ipset", "ipset"],
   ["patch", "patch"],
+  ["patchelf", "patchelf"],
   ["dash", "dash"],
   ["zsh", "zsh"],
   ["fish", "fish"],

@@ -25,9 +25,11 @@ export const BUSYBOX: ShellKind = {
 /** Each subcommand is tested under all of these. */
 export const SHELLS: readonly ShellKind[] = [DASH, BASH, BUSYBOX];
 
+const CHOSEN_SHELL = SHELLS.find(({ words }) => words[0] === process.env["POINTSMAN_LAB_SHELLS"]);
+
 /** Slow tests also run under all shells, except in `npm run test:hosts`, which uses only the one that differs most. */
 export const SHELLS_OF_LONG_TESTS: readonly ShellKind[] =
-  process.env["POINTSMAN_LAB_SHELLS"] === "busybox" ? [BUSYBOX] : SHELLS;
+  CHOSEN_SHELL === undefined ? SHELLS : [CHOSEN_SHELL];
 
 export interface Answer {
   readonly code: number;

@@ -51,6 +51,7 @@ export { findStandIn } from "./platforms/k3s-files.js";
 export type { RootKind } from "./platforms/platform-files.js";
 export { labFreeze, labKill, labReboot, labStart, labThaw } from "./power.js";
 export { labChannel, labTagNative } from "./rewire.js";
+export { downloadPackages } from "./root/download-packages.js";
 export { findMirror } from "./root/find-mirror.js";
 export { canHaveKubernetes, ensureRoot } from "./root/index.js";
 export { LabError, type LabErrorCode } from "./root/lab-error.js";
