@@ -68,7 +68,7 @@ const FORMATS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     change: "18bec88ed5e4",
   },
   "0.5.0": {
-    plan: "ab4d33763ab6",
+    plan: "d732684eb7c2",
     run: "1bd598fa5b7f",
     copy: "69461f9a3dae",
     rollback: "9c00b19f3286",
