@@ -170,3 +170,20 @@ it("A dynamic link and input that was not understood are listed on the host as n
     },
   ]);
 });
+
+it("A NIC outside the wiring that is kept down is taken to be unplugged, like one that is brought up.", () => {
+  const { issues } = boot(steps([{ kind: "link-down", link: linkName("spare") }]));
+  expect(issues.map(({ code }) => code)).toEqual(["boot/unknown-link"]);
+});
+
+it("A link that is taken down before it is created is no NIC.", () => {
+  const link = operation.link({ name: linkName("br0"), type: { kind: "dummy" } });
+  const { host, issues } = boot(
+    steps([
+      { kind: "link-down", link: link.name },
+      { kind: "link-add", link },
+    ]),
+  );
+  expect(issues.map(({ code }) => code)).toEqual(["boot/refused-link"]);
+  expect(host.links.at(-1)?.type.kind).toBe("dummy");
+});

@@ -50,6 +50,8 @@ interface Boot {
   readonly stopped: Map<string, BootStep>;
   /** Links that only the configuration names: no cable leads to them. Each with the issue that says so. */
   readonly unwired: Map<LinkName, Issue>;
+  /** Links that some step creates. */
+  readonly created: ReadonlySet<LinkName>;
   /** Links that the kernel has refused to bring up. They get no lease. */
   readonly down: Set<LinkName>;
   readonly ipv4: Leases;
@@ -79,6 +81,11 @@ export function bootHost(given: BootInput): BootResult {
     issues: [],
     stopped: new Map(),
     unwired: new Map(),
+    created: new Set(
+      given.configuration.steps.flatMap(({ operation }) =>
+        operation.kind === "link-add" ? operation.link.name : [],
+      ),
+    ),
     down: new Set(),
     ipv4: { dynamic: dynamicLinks.filter(isOfIpv4), hanging: [] },
     ipv6: { dynamic: findIpv6Clients(given.configuration), hanging: [] },
@@ -220,7 +227,9 @@ function runOperation(boot: Boot, operation: Operation): Refusal | null {
   return null;
 }
 
-function makeMissingLinks({ draft, issues, unwired }: Boot, step: BootStep): void {
+function makeMissingLinks({ draft, issues, unwired, created }: Boot, step: BootStep): void {
+  // A script may take down what is left of an earlier run before it creates the link.
+  if (step.operation.kind === "link-down" && created.has(step.operation.link)) return;
   for (const name of linksNamed(step.operation)) {
     if (findLink(draft, name) !== null) continue;
     appendLink(draft, { ...LOOPBACK, name, type: { kind: "ethernet" }, mtu: DEFAULT_MTU });

@@ -11,6 +11,7 @@ export function linksNamed(operation: Operation): readonly LinkName[] {
     }
     case "link-master":
     case "link-up":
+    case "link-down":
     case "link-mtu":
     case "link-mac":
     case "link-set":
@@ -29,7 +30,6 @@ export function linksNamed(operation: Operation): readonly LinkName[] {
       return [operation.link];
     case "fdb-append":
       return [operation.entry.link];
-    case "link-down":
     case "link-delete":
     case "address-delete":
     case "address-wait":
