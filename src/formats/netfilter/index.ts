@@ -11,7 +11,7 @@ export { NETFILTER_FORMAT } from "./format.js";
 export { parseIptablesCommand } from "./iptables-command.js";
 export type { RuleCache } from "./iptables-save.js";
 export { newRuleCache } from "./iptables-save.js";
-export { loadRules, selectorOf } from "./load-rules.js";
+export { loadRules, selectorOf, withoutPlaces } from "./load-rules.js";
 export type { FirewallInput } from "./read-firewall.js";
 export { readFirewall } from "./read-firewall.js";
 export { readNftRules, readNftTables } from "./read-nft-script.js";

@@ -174,6 +174,11 @@ function renderSets(sets: Table): string {
     .join("");
 }
 
+/** The text of rules without the locations that `loadRules` has put into it. */
+export function withoutPlaces(text: string): string {
+  return text.replace(/^# at .*\n/gm, "");
+}
+
 function placed({ source }: RuleCommand, line: string): string {
   return `# at ${formatSource(source).replace(/\p{Cc}/gu, " ")}\n${line}\n`;
 }

@@ -1,3 +1,4 @@
+import { withoutPlaces } from "#formats/netfilter/index.js";
 import { familyOfHost, grouped, type Host, type HostSetting, isSameValue, linkOf } from "#model/index.js";
 import { familyOf, formatIp } from "#model/ip/index.js";
 import { nodeViewsOf } from "#model/nodes/index.js";
@@ -183,7 +184,8 @@ function listOfIpv6({ ends }: PlanView): readonly OwnChange[] {
 function listFirewallChanges({ ends }: PlanView): readonly OwnChange[] {
   if (ends === undefined) return [];
   type Ruled = Pick<Host, "firewall"> | undefined;
-  const rulesOf = (host: Ruled): string => [...(host?.firewall?.files.values() ?? [])].join();
+  const rulesOf = (host: Ruled): string =>
+    [...(host?.firewall?.files.values() ?? [])].map(withoutPlaces).join();
   const isSame = (old: Ruled, next: Ruled): boolean =>
     old?.firewall === next?.firewall || rulesOf(old) === rulesOf(next);
   return [...ends.after.hosts.values()].flatMap((next) => {
