@@ -1,11 +1,13 @@
 import { type EditedRoute, statedMetric, stepsOfLink } from "#formats/editing/index.js";
-import { type BootStep, type HostConfiguration, linkName, memoized } from "#model/index.js";
+import { type BootStep, bareOperation, type HostConfiguration, linkName, memoized } from "#model/index.js";
 import { type Cidr, type Family, formatIp, formatPrefix, IPV4, isIPv6 } from "#model/ip/index.js";
 import { writeString } from "./edit-insert.js";
 
 /** The options with which the modules configure a link: those of `networking`, or those of a systemd-networkd unit. */
 export interface LinkOptions {
   readonly isNetworkd: boolean;
+  /** Without a static address, networkd takes an IPv4 gateway to be on-link unless it is told otherwise. */
+  readonly impliesOnlink: boolean;
   /** The set that holds them. */
   readonly base: readonly string[];
   readonly addresses: readonly string[];
@@ -21,11 +23,13 @@ export function linkOptions(
   link: string,
   family: Family = IPV4,
 ): LinkOptions {
-  const unit = findUnitName(stepsOfLink(configuration, linkName(link)));
+  const steps = stepsOfLink(configuration, linkName(link));
+  const unit = findUnitName(steps);
   const base = unit === null ? ["networking", "interfaces", link] : [...UNITS, unit];
   const isNetworkd = unit !== null;
   return {
     isNetworkd,
+    impliesOnlink: isNetworkd && family === IPV4 && !hasAddress(steps),
     base,
     addresses: isNetworkd ? [...base, "address"] : [...base, family.name.toLowerCase(), "addresses"],
     routes: isNetworkd ? [...base, "routes"] : [...base, family.name.toLowerCase(), "routes"],
@@ -36,6 +40,10 @@ export function linkOptions(
 const findUnitName = memoized(
   (steps: readonly BootStep[]): string | null =>
     steps.flatMap(({ unit }) => /^systemd-networkd (.+)\.network$/.exec(unit)?.[1] ?? [])[0] ?? null,
+);
+
+const hasAddress = memoized((steps: readonly BootStep[]): boolean =>
+  steps.some(({ operation }) => bareOperation(operation).kind === "address-add"),
 );
 
 /** Formats an address as an item of the address list; `like` is the text of an existing item. */
@@ -54,7 +62,7 @@ export function writeRoute(
   isSecond: boolean,
 ): { readonly option: readonly string[]; readonly value: string } {
   const route = { ...given, metric: statedMetric(given) };
-  if (options.isNetworkd) return { option: options.routes, value: unitRoute(route) };
+  if (options.isNetworkd) return { option: options.routes, value: unitRoute(route, options) };
   if (route.destination.length === 0 && route.gateway !== null && !isSecond)
     return {
       option: ["networking", isIPv6(route.gateway) ? "defaultGateway6" : "defaultGateway"],
@@ -82,12 +90,15 @@ function scriptedRoute({ destination, gateway, metric, isOnlink }: EditedRoute):
   return `{ ${parts.join(" ")} }`;
 }
 
-function unitRoute({ destination, gateway, metric, isOnlink }: EditedRoute): string {
+function unitRoute(
+  { destination, gateway, metric, isOnlink }: EditedRoute,
+  { impliesOnlink }: LinkOptions,
+): string {
   const parts = [
     ...(destination.length === 0 ? [] : [`Destination = "${formatPrefix(destination)}";`]),
     ...(gateway === null ? [] : [`Gateway = "${formatIp(gateway)}";`]),
     ...(metric === null ? [] : [`Metric = ${metric};`]),
-    ...(isOnlink ? ["GatewayOnLink = true;"] : []),
+    ...(isOnlink || (impliesOnlink && gateway !== null) ? [`GatewayOnLink = ${isOnlink};`] : []),
   ];
   return `{ ${parts.join(" ")} }`;
 }
