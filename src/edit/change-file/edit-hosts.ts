@@ -44,6 +44,7 @@ import {
 } from "#model/index.js";
 import { type FileReader, joinK3sEntries, recordingTree } from "#simulate/boot/index.js";
 import { refusal } from "./refusal-messages.js";
+import { findLeftDown } from "./scope.js";
 
 /** The edits that one host's files need. */
 export interface HostEdits {
@@ -181,7 +182,10 @@ function sortByFile(
       continue;
     }
     const part = holdingFile(edit, parts);
-    if (part === null) return err(refusal.noFile(host.id, edit));
+    if (part === null) {
+      const [cause] = parts.flatMap(({ configuration }) => findLeftDown(configuration, edit.link) ?? []);
+      return err(cause === undefined ? refusal.noFile(host.id, edit) : refusal.leftDown(edit, cause));
+    }
     addTo(sorted, part, edit);
   }
   return ok(sorted);

@@ -25,6 +25,9 @@ function meant(name: string, known: readonly string[], otherwise: string): strin
 }
 
 /** The hint for an ambiguous request: keys that narrow it. */
+/** The way out if the interface of a change is in the files, but does not come up. */
+export const START_AT_BOOT = "Make the interface start at boot, or make the change manually.";
+
 const NARROW = "Select one with `within:` (a network), `link:` or `segment:`.";
 
 /** Errors found when a parsed change file is compared with the fleet. */
@@ -70,6 +73,13 @@ export const mistake = {
         ? `Cannot choose an interface on \`${host}\` ${what}: none has an address.`
         : `Cannot choose an interface on \`${host}\` ${what}. Candidates: ${listed(candidates)}.`,
     hint: "Select one with `link:` or `segment:`, or with `dev` in a route.",
+  })),
+  hiddenLink: error("ambiguous-link", (host: HostId, what: string, { message, severity, source }: Issue) => ({
+    message: `Cannot choose an interface on \`${host}\` ${what}: no known subnet leads there. ${message}${source === null ? "" : ` See ${formatSource(source)}.`}`,
+    hint:
+      severity === "unmodelled"
+        ? "If the subnet is set there, make the change there manually. Otherwise select an interface with `link:`, or with `dev` in a route."
+        : START_AT_BOOT,
   })),
   severalDefaults: error("ambiguous-gateway", (host: HostId, candidates: readonly string[]) => ({
     message: `\`${host}\` has ${candidates.length} default routes: ${listed(candidates)}.`,

@@ -1,6 +1,6 @@
 import type { Edit, EditRefusal } from "#formats/editing/index.js";
-import type { HostId, Source } from "#model/index.js";
-import { listed } from "./messages.js";
+import type { HostId, Issue, Source } from "#model/index.js";
+import { listed, START_AT_BOOT } from "./messages.js";
 
 /** Errors found when the edits are applied. */
 export const refusal = {
@@ -24,6 +24,11 @@ export const refusal = {
     message: `No config file of \`${host}\` sets ${describeEdit(edit)}.`,
     hint: "Add the file to the host's `configuration` in the fleet file, or make the change manually.",
     source: null,
+  }),
+  leftDown: (edit: Edit, { message, source }: Issue): EditRefusal => ({
+    message: `Cannot edit ${describeEdit(edit)}. ${message}`,
+    hint: START_AT_BOOT,
+    source,
   }),
   notUtf8: (source: Source): EditRefusal => ({
     message: `Cannot edit \`${source.file}\`: it is not valid UTF-8.`,

@@ -2,6 +2,7 @@ import { familyOfLease } from "#formats/editing/index.js";
 import { listNicStanzas } from "#formats/ifupdown/index.js";
 import {
   type Fleet,
+  type HostConfiguration,
   type Issue,
   isFlannelLink,
   isTransientLink,
@@ -173,8 +174,8 @@ export function checkScope({ fleet, scope, issues, aims }: Granting): void {
 
 /**
  * The link through which a host reaches an address: the one that the entry names, else the one whose subnet contains it (longest
- * prefix, as in the kernel), else that of the default route, else the only one with addresses. If the host has nothing in the
- * address's family, the other family decides.
+ * prefix, as in the kernel), else that of the default route, else the only one with a lease, which may contain it, else the only one
+ * with addresses. If the host has nothing in the address's family, the other family decides.
  */
 export function linkTowards(
   granting: Granting,
@@ -190,32 +191,64 @@ export function linkTowards(
   if (nearest.length === 1) return nearest[0] ?? null;
   // A lease is not in any file, but the running host may have it.
   const leased = namesOf(leasedAddresses(aim).filter((own) => isMeant(own) && isInSubnet(own, ip)));
-  const ways = [ip === null ? IPV4 : familyOf(ip), ...FAMILIES].map((family) => ({
-    defaults: aim.defaults.filter((way) => isMeant(way) && way.family === family),
-    used: [
-      ofFamily(addresses, family),
-      leasesOfAim(aim).filter((lease) => isMeant(lease) && familyOfLease(lease) === family),
-    ].find(({ length }) => length > 0),
-  }));
+  const isOutside = ip !== null && !isOnEveryLink(ip) && reaching.length === 0;
+  const leases = leasesOfAim(aim).filter(isMeant);
+  const ways = [ip === null ? IPV4 : familyOf(ip), ...FAMILIES].map((family) => {
+    const kinds = [ofFamily(addresses, family), leases.filter((lease) => familyOfLease(lease) === family)];
+    return {
+      defaults: aim.defaults.filter((way) => isMeant(way) && way.family === family),
+      used: (isOutside ? kinds.toReversed() : kinds).find(({ length }) => length > 0),
+    };
+  });
   const { defaults = [], used } = ways.find((way) => way.used ?? way.defaults.length > 0) ?? {};
   const left = used === undefined && links !== null ? [...links] : namesOf(used ?? dynamicLinksOf(aim, IPV6));
   const [only = null] = [leased, namesOf(defaults), left].find(({ length }) => length === 1) ?? [];
-  if (only === null)
-    granting.issues.push(
-      (left.length === 0 ? blameUnread([aim], source) : null) ??
-        mistake.severalLinks(source, aim.host.id, what, left),
-    );
-  return only;
+  // Nothing that was read leads to the address, so its subnet may be in what was not.
+  const isGuess = isOutside && links === null && defaults.length + leases.length === 0;
+  const unknown = isGuess ? findUnknown(aim) : undefined;
+  if (only !== null && unknown === undefined) return only;
+  granting.issues.push(explainNoLink(aim, { what, source }, left, unknown));
+  return null;
+}
+
+function explainNoLink(
+  aim: HostAim,
+  { what, source }: { readonly what: string; readonly source: Source },
+  candidates: readonly LinkName[],
+  unknown: Issue | undefined,
+): Issue {
+  const isBare = candidates.length === 0;
+  const cause = unknown ?? (isBare ? findLeftDown(aim.configuration) : undefined);
+  return (
+    (isBare ? blameUnread([aim], source) : null) ??
+    (cause === undefined
+      ? mistake.severalLinks(source, aim.host.id, what, candidates)
+      : mistake.hiddenLink(source, aim.host.id, what, cause))
+  );
+}
+
+/** The first setting that was not understood and may hide an address. */
+function findUnknown({ configuration }: HostAim): Issue | undefined {
+  return configuration.issues.find(
+    ({ severity, concerns }) => severity === "unmodelled" && concerns === undefined,
+  );
+}
+
+/** The first profile, stanza or section that the boot leaves out; with `link`, the first that is for that link. */
+export function findLeftDown({ issues }: HostConfiguration, link?: LinkName | null): Issue | undefined {
+  return issues.find(
+    ({ code, about }) =>
+      code.endsWith("/not-at-boot") && (link === undefined || about?.some((name) => name === link)),
+  );
 }
 
 /** Notes the hosts that are skipped for having no address in a network, although their files may hide one. */
 export function noteUnknownAddresses({ aims, notes }: Granting, network: Prefix): void {
   const isInside = ({ ip }: { readonly ip: Ip }): boolean => contains(network, ip);
   if (network.length === familyOf(network.address).bits) return;
-  for (const { host, addresses, configuration, live } of aims) {
-    const cause = configuration.issues.find(
-      ({ severity, concerns }) => severity === "unmodelled" && concerns === undefined,
-    );
+  for (const aim of aims) {
+    const { host, addresses, live } = aim;
+    const cause = findUnknown(aim);
     if (cause === undefined || addresses.some(isInside)) continue;
     if (live === null || viewOf(live, familyOf(network.address)).addresses.some(isInside))
       notes.push(note.unknownAddress(host.id, formatPrefix(network), cause.source));

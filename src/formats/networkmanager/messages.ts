@@ -76,7 +76,8 @@ export const say = {
     message: `This interface is a port of \`${master}\`, so NetworkManager ignores its address.`,
     hint: "Move it to the profile of the bridge or bond.",
   })),
-  notAtBoot: warning("not-at-boot", (profile: string, why: string) => ({
+  notAtBoot: warning("not-at-boot", (profile: string, why: string, link: string | null = null) => ({
+    ...(link !== null && { about: [link] }),
     message: `The profile \`${profile}\` is not activated at boot, because ${why}.`,
     hint: "No action is needed unless the host relies on this profile.",
   })),

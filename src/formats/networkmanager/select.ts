@@ -82,8 +82,8 @@ function atBoot(all: readonly Profile[], issues: Issue[]): readonly Profile[] {
       wanted.add(controllers[0]);
     if (profile.takesPorts) for (const port of all.filter((one) => isPortOf(one, profile))) wanted.add(port);
   }
-  for (const { source, id, whyNotAtBoot } of all.filter((profile) => !wanted.has(profile)))
-    issues.push(say.notAtBoot(source, id, whyNotAtBoot ?? "VPNs do not start automatically"));
+  for (const { source, id, name, whyNotAtBoot } of all.filter((profile) => !wanted.has(profile)))
+    issues.push(say.notAtBoot(source, id, whyNotAtBoot ?? "VPNs do not start automatically", name));
   return [...wanted];
 }
 

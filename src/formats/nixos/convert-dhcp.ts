@@ -206,7 +206,24 @@ function managerOf(networking: NixFact | null): Client {
   const specs = textsOf(child(networking, "networkmanager", "unmanaged"));
   const excepted = specs.some((spec) => spec.startsWith("except:"));
   const names = excepted ? [] : specs.map((spec) => spec.replace(/^interface-name:/, ""));
-  return (link) => (fits(["lo", ...names], link) ? null : { metric: MANAGER_METRIC, comesAfterRoutes: true });
+  const ignored = ["lo", ...names, ...listProfiledLinks(networking)];
+  return (link) => (fits(ignored, link) ? null : { metric: MANAGER_METRIC, comesAfterRoutes: true });
+}
+
+/** The links that a profile of `ensureProfiles` starts by another method than DHCP. */
+function listProfiledLinks(networking: NixFact | null): readonly string[] {
+  const profiles = child(
+    networking && withoutReports(networking),
+    "networkmanager",
+    "ensureProfiles",
+    "profiles",
+  );
+  return children(profiles).flatMap(([, profile]) => {
+    const connection = child(profile, "connection");
+    const isLeased = (readText(child(profile, "ipv4", "method")) ?? "auto") === "auto";
+    if (isLeased || readBoolean(child(connection, "autoconnect")) === false) return [];
+    return readText(child(connection, "interface-name")) ?? [];
+  });
 }
 
 function fits(patterns: readonly string[], link: string): boolean {
