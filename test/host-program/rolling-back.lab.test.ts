@@ -228,7 +228,8 @@ describe.each(SHELLS_OF_LONG_TESTS)("Under $name, the host program rolls back", 
     const host = await armed(change, "sysctl -qw net.ipv4.conf.e0.promote_secondaries=1");
     const bird = join(host.dir, "bird");
     for (const verb of ["switch", "revert"]) {
-      const pid = await host.sh(`cp -n /usr/bin/tail ${bird}; ${bird} -F ${socket} >/dev/null 2>&1 &
+      const pid =
+        await host.sh(`cp -n /bin/dash ${bird}; ${bird} -c 'sleep 300; :' ${socket} >/dev/null 2>&1 &
         until grep -qx bird /proc/$!/comm; do sleep 0.1; done; echo $!`);
       expect(await host.run([verb, "run-p1"])).toMatchObject({ code: 0 });
       expect((await host.sh(`cat /proc/${pid.trim()}/cmdline || :`)).includes(socket)).toBe(isSpared);
@@ -248,7 +249,7 @@ describe.each(SHELLS_OF_LONG_TESTS)("Under $name, the host program rolls back", 
     /** The host program looks only at its name and its settings. */
     async function startKubeVip(host: TestHost, setting: string): Promise<void> {
       const program = join(host.dir, "kube-vip");
-      await host.sh(`cp /usr/bin/sleep ${program}; ${setting} ${program} 300 >/dev/null 2>&1 &
+      await host.sh(`cp /bin/dash ${program}; ${setting} ${program} -c 'sleep 300; :' >/dev/null 2>&1 &
         until grep -qx kube-vip /proc/$!/comm; do sleep 0.1; done`);
     }
 
