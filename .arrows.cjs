@@ -13,7 +13,17 @@ const PURE = [
 ];
 
 /** Code in formats/ that config formats share: splitting, editing and re-reading text, parsing commands and firewall rules, masking secrets. */
-const SYNTAXES = ["yaml", "systemd", "document", "reading", "editing", "netfilter", "commands", "secrets", "shell"];
+const SYNTAXES = [
+  "yaml",
+  "systemd",
+  "document",
+  "reading",
+  "editing",
+  "netfilter",
+  "commands",
+  "secrets",
+  "shell",
+];
 
 /** What each top-level directory may import besides itself, and the reason for the limit. */
 const FOLDERS = {

@@ -8,7 +8,7 @@ import { expectSuccess, hurry, readJournal } from "./trials.js";
 /** For what needs a pod to start. */
 export const PODS = { timeout: 60_000, interval: 2000 };
 
-/** Boots k3s with its stock add-ons, and a kube-proxy as from Kubernetes 1.35. The operator's checkout has the files of `before`. */
+/** Boots k3s with its stock add-ons, and a kube-proxy as from Kubernetes 1.37. The operator's checkout has the files of `before`. */
 export function bootStock(options: Omit<RenumberOptions, "api" | "alter">): Promise<RenumberLab> {
   const alter: RenumberOptions["alter"] = (files) => ({
     ...files,

@@ -21,7 +21,8 @@ spec:
       containers:
         - name: traefik
           image: stand-in/traefik
-          command: [sh, -c, "cd /data && echo OK >ping && busybox httpd -p 8443 && exec busybox httpd -f -p 8000"]
+          command:
+            [sh, -c, "cd /data && echo OK >ping && busybox httpd -p 8443 && exec busybox httpd -f -p 8000"]
           readinessProbe: { httpGet: { path: /ping, port: 8000 } }
           volumeMounts: [{ name: data, mountPath: /data }]
       volumes: [{ name: data, emptyDir: {} }]
