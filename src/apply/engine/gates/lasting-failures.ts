@@ -30,7 +30,7 @@ const ELECTION: Awaited = { kind: "election", hosts: [] };
 const TUNNEL: Awaited = { kind: "tunnel", hosts: [] };
 
 /** What the failures so far mean for a gate. */
-export type Outlook =
+export type GateOutlook =
   /** No probe has failed in the last measurement. */
   | { readonly kind: "open" }
   | { readonly kind: "awaiting"; readonly awaited: Awaited }
@@ -38,7 +38,7 @@ export type Outlook =
   | { readonly kind: "failing" | "lasting"; readonly sinceMs: number };
 
 /** Takes the disagreements of a measurement, and the time at which it began. */
-export type FailureWatch = (disagreements: readonly CellReading[], startedMs: number) => Outlook;
+export type FailureWatch = (disagreements: readonly CellReading[], startedMs: number) => GateOutlook;
 
 /** Finds what may still mend each of the failing probes, at some time after the gate began. */
 type FindAwaited = (failing: readonly Cell[], elapsedMs: number) => readonly (Awaited | undefined)[];

@@ -13,7 +13,7 @@ import type { RunPhase } from "../terms/run-program.js";
 import { describeAwaited } from "../wording/describe-awaited.js";
 import { describeReadings } from "../wording/describe-readings.js";
 import { messages } from "../wording/messages.js";
-import { type FailureWatch, LASTING_MS, type Outlook } from "./lasting-failures.js";
+import { type FailureWatch, type GateOutlook, LASTING_MS } from "./lasting-failures.js";
 
 /** What must agree, how many times, and by when. */
 export interface GateAsk {
@@ -124,13 +124,17 @@ function endOf({ untilMs, failsAtMs = untilMs }: GateAsk, agreements: number): n
   return agreements > 0 ? untilMs : Math.min(untilMs, failsAtMs);
 }
 
-function explain(what: readonly string[], outlook: Outlook, nowMs: number): readonly string[] {
+function explain(what: readonly string[], outlook: GateOutlook, nowMs: number): readonly string[] {
   if (outlook.kind === "lasting") return [...what, messages.lasting(nowMs - outlook.sinceMs)];
   return what.length > 0 ? what : [messages.tooLate()];
 }
 
 /** For the progress line: how long a failing gate goes on, and why. */
-function foresee(ask: GateAsk, outlook: Outlook, nowMs: number): { secondsLeft: number; awaited?: string } {
+function foresee(
+  ask: GateAsk,
+  outlook: GateOutlook,
+  nowMs: number,
+): { secondsLeft: number; awaited?: string } {
   const endMs = Math.min(endOf(ask, 0), "sinceMs" in outlook ? outlook.sinceMs + LASTING_MS : Infinity);
   const secondsLeft = Math.max(0, Math.round((endMs - nowMs) / 1000));
   return outlook.kind === "awaiting"
