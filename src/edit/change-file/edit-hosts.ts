@@ -43,8 +43,8 @@ import {
   type Result,
 } from "#model/index.js";
 import { type FileReader, joinK3sEntries, recordingTree } from "#simulate/boot/index.js";
+import { findLeftDown } from "./find-left-down.js";
 import { refusal } from "./refusal-messages.js";
-import { findLeftDown } from "./scope.js";
 
 /** The edits that one host's files need. */
 export interface HostEdits {

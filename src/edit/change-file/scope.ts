@@ -2,7 +2,6 @@ import { familyOfLease } from "#formats/editing/index.js";
 import { listNicStanzas } from "#formats/ifupdown/index.js";
 import {
   type Fleet,
-  type HostConfiguration,
   type Issue,
   isFlannelLink,
   isTransientLink,
@@ -27,6 +26,7 @@ import {
   type Prefix,
 } from "#model/ip/index.js";
 import { quoted } from "#model/text/index.js";
+import { findLeftDown } from "./find-left-down.js";
 import type { Granting } from "./granting.js";
 import {
   type AimedAddress,
@@ -231,14 +231,6 @@ function explainNoLink(
 function findUnknown({ configuration }: HostAim): Issue | undefined {
   return configuration.issues.find(
     ({ severity, concerns }) => severity === "unmodelled" && concerns === undefined,
-  );
-}
-
-/** The first profile, stanza or section that the boot leaves out; with `link`, the first that is for that link. */
-export function findLeftDown({ issues }: HostConfiguration, link?: LinkName | null): Issue | undefined {
-  return issues.find(
-    ({ code, about }) =>
-      code.endsWith("/not-at-boot") && (link === undefined || about?.some((name) => name === link)),
   );
 }
 
