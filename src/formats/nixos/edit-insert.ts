@@ -1,5 +1,5 @@
 import { insertAt, lineAt, type Proposal, type TextFile } from "#formats/editing/index.js";
-import { endOfValue, type NixBinding, type NixPiece, type NixSource } from "./edit-source.js";
+import { endOfValue, type NixBinding, type NixPiece, type NixSource, tokenFrom } from "./edit-source.js";
 import { withoutGenerated } from "./generated-module.js";
 
 /** Formats a value; `indent` is that of its first line, or null if it must share a line with other values. */
@@ -8,7 +8,7 @@ export type ValueText = (indent: string | null) => string;
 const MOST_ANCHORS = 3;
 const STEP = "  ";
 
-/** Candidate edits that add an option: in the set that lacks it, else after the nearest binding. */
+/** Candidate edits that add an option: in the set that lacks it, else after the nearest binding, else below a computed name. */
 export function insertOption(
   all: readonly NixSource[],
   option: readonly string[],
@@ -28,8 +28,14 @@ export function insertOption(
       : insertBehind(source, binding.start, binding.semicolon + 1, statement(namesAround(source, binding))),
   );
   const [first] = sources;
-  if (first === undefined || first.moduleClose === null) return ways;
-  return [...ways, insertInside(first, first.moduleClose, statement(0))];
+  if (first !== undefined && first.moduleClose !== null)
+    ways.push(insertInside(first, first.moduleClose, statement(0)));
+  const computed = computedAnchors(sources, option).flatMap((anchor) => {
+    const { source, binding, shared } = anchor;
+    if (shared < binding.path.length) return insertByGrouping(anchor, statement(shared));
+    return binding.closing?.kind === "}" ? [insertInside(source, binding.closing.at, statement(shared))] : [];
+  });
+  return [...ways, ...computed];
 }
 
 interface Anchor {
@@ -63,6 +69,44 @@ function rank({ binding, shared }: Anchor, option: readonly string[]): number {
 function sharedLength(path: readonly (string | null)[], option: readonly string[]): number {
   const at = option.findIndex((name, index) => path[index] !== name);
   return at < 0 ? option.length : at;
+}
+
+/**
+ * The bindings with a computed name that may be one of the option's, deepest first. Nix refuses a second definition of such a name, so
+ * the option must go below the first. Reading the result shows which name it was.
+ */
+function computedAnchors(sources: readonly NixSource[], option: readonly string[]): readonly Anchor[] {
+  return sources
+    .flatMap((source) =>
+      source.bindings.flatMap((binding) => {
+        if (binding.path[0] !== option[0]) return [];
+        const guessed = binding.path.map((name, at) => name ?? option[at] ?? null);
+        const shared = sharedLength(guessed, option);
+        const isComputed = binding.path.slice(0, shared).includes(null);
+        return isComputed && shared < option.length ? [{ source, binding, shared }] : [];
+      }),
+    )
+    .sort((a, b) => b.shared - a.shared);
+}
+
+/** Turns `a.b.c = 1;` into `a.b = { c = 1; STATEMENT };`, if the binding itself has the computed name, and plain names follow. */
+function insertByGrouping({ source, binding, shared }: Anchor, statement: ValueText): readonly Proposal[] {
+  if (!binding.path.slice(namesAround(source, binding), shared).includes(null)) return [];
+  const { path, text, tokens } = source;
+  const dot = tokens[tokenFrom(source, binding.valueStart) - 1 - 2 * (binding.path.length - shared)];
+  if (dot?.kind !== "symbol" || dot.text !== ".") return [];
+  const end = binding.semicolon + 1;
+  const { before, behind, isAlone } = surroundings(text, binding.start, end);
+  const cut = { path, start: dot.at, end: dot.at + 1, text: "" };
+  if (!isAlone) return [[{ ...cut, text: " = { " }, ...insertAt(source, end, ` ${statement(null)} };`)]];
+  const inner = before + STEP;
+  // Indenting a line of a string would change its value.
+  const indents = [...text.slice(dot.at, end).matchAll(/\n(?![\r\n])/g)]
+    .map(({ index }) => dot.at + index + 1)
+    .filter((at) => tokens[tokenFrom(source, at) - 1]?.kind !== "string-text")
+    .flatMap((at) => insertAt(source, at, STEP));
+  const closing = insertAt(source, end + behind.length, `\n${inner}${statement(inner)}\n${before}};`);
+  return [[...insertAt(source, dot.at, ` = {\n${inner}`), cut, ...indents, ...closing]];
 }
 
 type Around = NixBinding & { readonly closing: { readonly kind: "}"; readonly at: number } };

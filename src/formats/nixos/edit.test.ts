@@ -347,3 +347,49 @@ describe("editNixos on services.k3s", () => {
     });
   });
 });
+
+describe("editNixos below a computed name", () => {
+  const NIC = `"$\{nic}"`;
+  const ADDRESSES = 'addresses = [ { address = "10.10.0.2"; prefixLength = 16; } ];';
+  const ROUTE = '{ address = "10.20.0.0"; prefixLength = 16; via = "10.10.0.9"; }';
+  const added = addRoute(route("10.20.0.0/16"));
+  const moduleOf = (body: string): string =>
+    `let nic = "enp1s0"; other = "enp2s0"; in {\n  networking.useDHCP = false;\n${body}\n}\n`;
+
+  it("adds a route to the set that has the interface's name, and to no other", () => {
+    const setOf = (name: string, rest: string): string =>
+      `  networking.interfaces.${name} = {\n    ipv4.${rest}\n  };`;
+    const other = setOf(`$\{other}`, ADDRESSES.replace("10.10.", "10.11."));
+    expect(edited(moduleOf(`${other}\n${setOf(NIC, ADDRESSES)}`), added)).toContain(
+      `${other}\n  networking.interfaces.${NIC} = {\n    ipv4.${ADDRESSES}\n    ipv4.routes = [\n      ${ROUTE}\n    ];\n  };`,
+    );
+  });
+
+  it.each(["\n", "\r\n"])("makes a set of a dotted binding, because nix allows the name once (%j)", (eol) => {
+    const before = `  networking.interfaces.${NIC}.ipv4.addresses = [
+    { address = "10.10.0.2"; prefixLength = 16; }
+  ]; # the rack`;
+    const after = `  networking.interfaces.${NIC}.ipv4 = {
+    addresses = [
+      { address = "10.10.0.2"; prefixLength = 16; }
+    ]; # the rack
+    routes = [
+      ${ROUTE}
+    ];
+  };`;
+    expect(edited(moduleOf(before).replaceAll("\n", eol), added)).toBe(moduleOf(after).replaceAll("\n", eol));
+  });
+
+  it("sets an MTU in a binding that shares its line", () => {
+    const text = moduleOf(`  networking.interfaces = { ${NIC}.ipv4.${ADDRESSES} };`);
+    expect(edited(text, { subject: "mtu", link, from: null, to: 9000 })).toContain(
+      `{ ${NIC} = { ipv4.${ADDRESSES} mtu = 9000; }; };`,
+    );
+  });
+
+  it("leaves a computed name of another interface alone", () => {
+    const other = `  networking.interfaces.$\{other}.ipv4.${ADDRESSES.replace("10.10.", "10.11.")}`;
+    const text = moduleOf(`${other}\n  networking.interfaces.enp1s0.ipv4.${ADDRESSES}`);
+    expect(edited(text, added)).toContain(`${other}\n`);
+  });
+});
