@@ -22,7 +22,9 @@ export const peerUrlStale: PasteRule = (evidence) => {
     /unmatched member while checking PeerURLs|missing from --initial-advertise-peer-urls|tls: \S+ does not match any of DNSNames/,
   );
   return [
-    ...logged(evidence, /not a member of the etcd cluster/).map(describeNoMember),
+    ...findRefusals(evidence)
+      .filter(({ kept }) => kept === undefined)
+      .map(describeNoMember),
     ...given(
       stale.length > 1 && stale.length * 2 >= members.length ? [] : stale,
       ({ line, name, ip, now }) => ({
@@ -71,17 +73,54 @@ function findUneven(members: readonly Member[]): readonly Member[] {
   return uneven.length < members.length ? uneven : [];
 }
 
-function describeNoMember(line: Line): Suspicion {
-  const [, found = "", name = "", address = ""] =
-    /Found \[(.*)\].*?expect\w*:? ([^\s=]+)=(\S+)/.exec(line.text) ?? [];
-  const own = found.split(" ").filter((each) => each.startsWith(`${name}=`));
+/** A line in which k3s says that its address is not in the member list. */
+interface Refusal {
+  readonly line: Line;
+  /** Its member's name, if the list has it. */
+  readonly name: string | undefined;
+  /** The addresses of that member, or else of all members. */
+  readonly listed: readonly string[];
+  readonly chosen: readonly string[];
+  /** The line that shows that the server still has its member's address. */
+  readonly kept: Line | undefined;
+}
+
+function findRefusals(evidence: Evidence): readonly Refusal[] {
   const hostsIn = (urls: string): readonly string[] =>
     urls.match(/(?<=\/\/\[)[\da-f:]+|(?:\d{1,3}\.){3}\d{1,3}/gi) ?? [];
+  const held = new Map(
+    evidence.addresses.map((each) => [`${hostOf(each)} ${formatIp(each.cidr.address)}`, each.line]),
+  );
+  return logged(evidence, /not a member of the etcd cluster/).map((line) => {
+    const [, found = "", name = "", address = ""] =
+      /Found \[(.*)\].*?expect\w*:? ([^\s=]+)=(\S+)/.exec(line.text) ?? [];
+    const own = found.split(" ").find((each) => each.startsWith(`${name}=`));
+    const [listed, chosen] = [hostsIn(own ?? found), hostsIn(address)];
+    if (own === undefined) return { line, name: undefined, listed, chosen, kept: undefined };
+    return { line, name, listed, chosen, kept: held.get(`${line.piece.host} ${listed[0]}`) };
+  });
+}
+
+function describeNoMember({ line, name, listed, chosen }: Refusal): Suspicion {
   return {
-    basis: own.length > 0 ? "fault" : "sign",
-    summary: `etcd's member list${naming(own.length > 0 ? " has the peer URL at" : " has peer URLs only at", hostsIn(own[0] ?? found))}${naming(" for", own.length > 0 ? [name] : [])}, but this server is at ${namedAll(hostsIn(address)) || "a different address"} now.`,
+    basis: name === undefined ? "sign" : "fault",
+    summary: `etcd's member list${naming(name === undefined ? " has peer URLs only at" : " has the peer URL at", listed)}${naming(" for", [name])}, but this server is at ${namedAll(chosen) || "a different address"} now.`,
     lines: [line],
   };
+}
+
+/** The servers that still have the address of their peer URL, and have chosen another. */
+export function findMischosen(evidence: Evidence): readonly Suspicion[] {
+  return findRefusals(evidence).flatMap(({ line, listed, chosen, kept }) =>
+    given(kept === undefined ? [] : [kept], (address) => ({
+      basis: "fault",
+      summary: `The server still has ${namedAll(listed)}, the address of its etcd peer URL, but has chosen ${namedAll(chosen) || "a different address"}. Start \`node-ip\` with ${namedAll(listed)}. If the server is meant to move, update its peer URL instead.`,
+      lines: [line, address],
+      against: "The server refuses to start because of its address.",
+      command: "grep -r node-ip /etc/rancher /etc/systemd/system",
+      shows: "no `node-ip`, or one that does not start with the address of the peer URL",
+    })),
+  );
 }
 
 interface Member {

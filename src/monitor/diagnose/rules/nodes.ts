@@ -12,6 +12,7 @@ import { kindOfLink } from "../paste/links.js";
 import type { NodeFact } from "../paste/nodes.js";
 import { type Line, UNNAMED } from "../paste/pieces.js";
 import { addressesIn, hostAddressesIn } from "../paste/words.js";
+import { findMischosen } from "./etcd.js";
 import { aside, named, namedAll, naming } from "./naming.js";
 import {
   by,
@@ -66,6 +67,7 @@ export const wrongNodeAddress: PasteRule = (evidence) => {
         hosts: [node.name],
       }));
     }),
+    ...findMischosen(evidence),
     ...findMisdetected(evidence),
     ...findPublicPeers(evidence),
   ];
