@@ -1,7 +1,8 @@
-import { relative } from "node:path";
+import { relative, resolve } from "node:path";
 import type { FleetChange } from "#hosts/discover/index.js";
 import { plural, shellQuote } from "#model/text/index.js";
 import { type TextStyle, wrap } from "#output/results/index.js";
+import { findKeptSshConfig } from "#output/terminal/index.js";
 import { listEditedFiles, SHARED_FINDINGS } from "#workspace/index.js";
 import type { MovedLogin } from "./follow-addresses.js";
 import { describeLeftOut } from "./left-behind.js";
@@ -28,6 +29,7 @@ export function renderSync(
       ...(snapshot === null ? [] : [describeSnapshot(snapshot.directory)]),
       ...fleetChanges.map((change) => describeChange(change, relative(".", request.fleetFile))),
       ...logins.flatMap((login) => describeLogin(login, request)),
+      ...(logins.some(({ kind }) => kind === "config") ? describeKeptConfig(request) : []),
     ]),
     ...(keys.length === 0
       ? []
@@ -65,6 +67,15 @@ function describeLogin(login: MovedLogin, { end }: SyncRequest): readonly string
         `Next: In your SSH config, set \`HostName ${now}\` for \`${login.name}\`. To keep its trusted key, add \`HostKeyAlias ${old}\` unless it has an alias.`,
       ];
   }
+}
+
+/** Commands refuse the SSH config that `init` has saved once it has changed. */
+function describeKeptConfig({ hosts: { reach }, fleetFile }: SyncRequest): readonly string[] {
+  const file = reach.kind === "ssh" ? reach.configFile : null;
+  if (file === null || resolve(file) !== findKeptSshConfig(fleetFile)?.file) return [];
+  return [
+    `Next: Then run \`pointsman init --ssh-config ${shellQuote(file)}\`, so that later commands accept the edited file.`,
+  ];
 }
 
 function describeFiles({ folder }: SyncRequest, { files, isWritten }: SyncResult): readonly string[] {

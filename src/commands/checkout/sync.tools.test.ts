@@ -1,6 +1,6 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { describe, expect, it, onTestFinished } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import {
   buildCheckoutNote,
   CHECKOUT_NOTE,
@@ -10,7 +10,7 @@ import {
 import { openSshReach } from "#hosts/transport/index.js";
 import { hostId } from "#model/index.js";
 import { PLAIN } from "#output/results/index.js";
-import { orFail } from "#output/terminal/index.js";
+import { keepSshConfig, orFail, withKeptSshConfig } from "#output/terminal/index.js";
 import { loadFleet, loadPlan } from "#workspace/index.js";
 import { runHere } from "../../../test/cli/in-process.js";
 import { writeFiles } from "../../../test/cli/snapshot-files.js";
@@ -188,4 +188,21 @@ it("A virtual IP that was the only edit leaves the fleet file again after a roll
   expect(read("pointsman.yaml")).toContain("vip: 10.0.0.101");
   await sync("before", "none");
   expect(read("pointsman.yaml")).toContain("vip: 10.0.0.100");
+});
+
+it("The advice to edit an SSH config that `init` has saved says how later commands accept it", async () => {
+  const { sync, path, read } = await renumbered();
+  const [file, notes, back] = [join(path, "config"), { note: () => undefined }, process.cwd()];
+  vi.stubEnv("XDG_STATE_HOME", join(path, "state"));
+  process.chdir(path);
+  onTestFinished(() => {
+    process.chdir(back);
+    vi.unstubAllEnvs();
+  });
+  expect((await sync("after", "none")).text).not.toContain("pointsman init");
+  keepSshConfig(file, notes);
+  const { text } = await sync("after", "none");
+  expect(text.replaceAll(/\s+/g, " ")).toContain(`Then run \`pointsman init --ssh-config ${file}\``);
+  writeFileSync(file, read("config").replace("10.0.0.2", "10.0.0.12"));
+  expect(() => withKeptSshConfig({}, notes)).toThrow("has changed");
 });
