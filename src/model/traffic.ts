@@ -28,6 +28,8 @@ export interface UsedConnection {
   /** What a client elsewhere has connected to, if this host translates that. Older snapshots lack it. */
   readonly dialled?: { readonly ip: Ip; readonly port: number } | undefined;
   readonly count: number;
+  /** All had ended when the host was read. Older snapshots do not say. */
+  readonly hasEnded?: true | undefined;
   /** `login`: Pointsman has logged in this way. `session`: the SSH session in which Pointsman itself runs. */
   readonly wayIn?: "login" | "session" | undefined;
 }

@@ -73,7 +73,7 @@ const FORMATS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     copy: "69461f9a3dae",
     rollback: "9c00b19f3286",
     watch: "dd6a358e8570",
-    snapshot: "531fa2e47e63",
+    snapshot: "88f0f68913e2",
     pins: "eef04ffea11a",
     fleet: "508af1fbedbe",
     change: "18bec88ed5e4",

@@ -19,6 +19,7 @@ import {
   podNetworkPortsBetween,
   portsBetween,
   RKE2_SUPERVISOR,
+  SPEAKER_PORT,
   skipsTunnel,
 } from "#model/nodes/index.js";
 import { anyPattern, POD_NETWORKS, type PodNetworkPort } from "#model/software/index.js";
@@ -129,9 +130,6 @@ function listPodNetworkNeeds(
     .filter(({ isSkipped }) => !(isSkipped && isFlat))
     .map(({ protocol, number, ...rest }) => ({ ...rest, to, port: { protocol, number }, isCertain: true }));
 }
-
-/** MetalLB's default; the speakers agree over it on who answers for an address in layer 2 (internal/speakerlist). */
-const SPEAKER_PORT = 7946;
 
 /** A node on which nothing listens there has no speaker, or another port. If its listeners were not read, the port may be needed. */
 function listSpeakerNeeds(input: CheckInput, from: ClusterNode, node: ClusterNode, to: Ip): readonly Need[] {

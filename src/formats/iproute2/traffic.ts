@@ -17,6 +17,7 @@ const connection = z
     port,
     dialled: z.object({ ip: addressText, port: port.shape.number }).optional(),
     count: z.int().min(1).default(1),
+    hasEnded: z.literal(true).optional(),
     wayIn: z.enum(["login", "session"]).optional(),
   })
   .refine(({ client, server }) => familyOf(client) === familyOf(server), "expected addresses of one family");

@@ -26,6 +26,8 @@ export interface ClusterPort {
 export const API_PORT = 6443;
 export const KUBELET_PORT = 10250;
 export const SSH_PORT = 22;
+/** MetalLB's default; the speakers agree over it on who answers for an address in layer 2 (internal/speakerlist). */
+export const SPEAKER_PORT = 7946;
 /** Represents any port on which pods connect to each other. */
 export const WORKLOAD_PORT = 8080;
 /** The one port that k3s and kubeadm do not have. */

@@ -27,6 +27,7 @@ export {
   podNetworkPortsBetween,
   portsBetween,
   RKE2_SUPERVISOR,
+  SPEAKER_PORT,
   SSH_PORT,
   statedPort,
   WORKLOAD_PORT,

@@ -95,6 +95,14 @@ describe("The traffic of a host", () => {
     expect(summarize(rows)).toMatchObject({ connections: [], unlisted: { public: 0 } });
   });
 
+  it("marks connections that have ended, unless another one to that port is open", () => {
+    const ended = tracked(CLOSED, "10.0.0.1", "10.0.0.5", 2049);
+    const marksOf = (...rows: readonly string[]) =>
+      summarize(...rows).connections.map(({ hasEnded }) => hasEnded);
+    expect(marksOf(ended)).toEqual([true]);
+    expect(marksOf(ended, "socket tcp 0100000A:9C41 0500000A:0801 01 0")).toEqual([undefined]);
+  });
+
   it("only counts public peers, and what it forwards between other machines", () => {
     const traffic = summarize(
       tracked(OPEN, "10.42.0.9", "203.0.113.5", 443),

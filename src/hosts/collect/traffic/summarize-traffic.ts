@@ -130,6 +130,7 @@ function groupRows(
       port: { protocol, number: server.port },
       ...(dialled && { dialled }),
       count: same.length,
+      ...(same.every(({ isClosed }) => isClosed) && { hasEnded: true as const }),
     };
   });
 }

@@ -1,15 +1,26 @@
 import type { Host, UsedConnection } from "#model/index.js";
 import { contains, formatIp, type Ip } from "#model/ip/index.js";
-import { CLUSTER_PORTS, nodeMovesOf } from "#model/nodes/index.js";
+import { CLUSTER_PORTS, nodeMovesOf, SPEAKER_PORT, SSH_PORT } from "#model/nodes/index.js";
+import { POD_NETWORKS } from "#model/software/index.js";
 import { few } from "#model/text/index.js";
 import type { Caveat } from "#plan/file/index.js";
 import type { HostChange } from "#plan/search/index.js";
 import { lastRestartOf } from "#plan/steps/index.js";
 
-/** Connections to these end with the node's restart, and logins do not count. */
-const ENDING_PORTS: ReadonlySet<number> = new Set([22, ...CLUSTER_PORTS.map(({ number }) => number)]);
-
 const BGP_PORT = 179;
+
+/** The agents of pod networks and load balancers are pods with their node's address, which the run replaces when the node has moved. */
+const AGENT_PORTS = POD_NETWORKS.flatMap(({ podNetwork }) => podNetwork?.modes ?? [])
+  .flatMap(({ ports = [] }) => ports)
+  .flatMap(({ protocol, number }) => (protocol === "tcp" && number !== BGP_PORT ? number : []))
+  .concat(SPEAKER_PORT);
+
+/** Connections to these end with the node's restart or with those pods, and logins do not count. */
+const ENDING_PORTS: ReadonlySet<number> = new Set([
+  SSH_PORT,
+  ...AGENT_PORTS,
+  ...CLUSTER_PORTS.map(({ number }) => number),
+]);
 
 /** Names the connections for which a run would pause: it removes a node's old address only when no TCP socket uses it. */
 export function findLastingConnections(changes: readonly HostChange[]): readonly Caveat[] {
@@ -31,8 +42,9 @@ function listConnections({ traffic, owners }: Host, address: Ip): readonly UsedC
   // A routing daemon listens for BGP. A load balancer's speaker only connects, and is a pod too.
   const hasDaemon = traffic?.listeners?.some(({ port }) => port.number === BGP_PORT);
   return (traffic?.connections ?? []).filter(
-    ({ client, server, port }) =>
+    ({ client, server, port, hasEnded }) =>
       port.protocol === "tcp" &&
+      !hasEnded &&
       !ENDING_PORTS.has(port.number) &&
       (port.number !== BGP_PORT || hasDaemon) &&
       [client, server].includes(address) &&
