@@ -215,7 +215,7 @@ class Stage {
   #reach(): HostReach {
     return {
       open: async (host, _, use) => {
-        if (use === "fresh" && this.#scene.refusesNewLogins)
+        if (use !== "kept" && this.#scene.refusesNewLogins)
           return err({ kind: "timed-out", why: "no login", hint: "" });
         this.#sessions.push(`${host} ${use}`);
         const close = async () => {

@@ -12,6 +12,7 @@ import {
   takeOverHistory,
 } from "./audit/history.js";
 import { judgeHost } from "./audit/judge-host.js";
+import { LinkSizes } from "./audit/link-sizes.js";
 import type { MovingParts } from "./audit/parse-ip.js";
 import { isLeftOut, parseReading } from "./audit/parse-reading.js";
 import { findPlannedChanges } from "./audit/planned-changes.js";
@@ -38,6 +39,7 @@ export function buildAuditPort(run: AuditedRun): HostAudit {
   const { folder, program, read, accepted } = run;
   const moving = listMovingParts(run);
   const known = new Map<HostId, HostHistory | undefined>();
+  const sizes = new LinkSizes();
   let isFromStart = false;
   const nameOf = (host: HostId): string => join("texts", `network-${sha256Of(host).slice(0, 16)}.json`);
   const historyOf = (host: HostId): HostHistory | undefined => {
@@ -54,6 +56,7 @@ export function buildAuditPort(run: AuditedRun): HostAudit {
     },
     record: (host, answer, next) => {
       const reading = answer === null ? null : parseReading(answer, moving);
+      if (reading !== null) sizes.note(host, reading);
       const old = historyOf(host);
       const history = old
         ? extendHistory(old, reading, next)
@@ -67,6 +70,7 @@ export function buildAuditPort(run: AuditedRun): HostAudit {
         // A full disk must not stop a rollback. The run finds out with its next journal entry.
       }
     },
+    takeNarrowed: () => sizes.takeNarrowed(),
     hasRead: (host) => historyOf(host) !== undefined,
     judge: async (host, goal) => {
       const history = historyOf(host);

@@ -2,7 +2,7 @@ import { type HostAnswer, type HostCommand, type HostId, type HostSession, ok } 
 import type { HostConnection } from "./connection.js";
 import { type Elevation, elevate } from "./elevation.js";
 import { say } from "./messages.js";
-import type { Opened, Purpose } from "./reach.js";
+import type { ConnectionUse, Opened, Purpose } from "./reach.js";
 import type { ShellSession } from "./shell-session.js";
 
 /** The parts of a root session. */
@@ -58,6 +58,8 @@ export class HostConnections {
   readonly #connect: (purpose: Purpose) => Opening;
   readonly #openings = new Set<Opening>();
   readonly #living = new Set<HostConnection>();
+  /** Those that a `sole` one has replaced. Each closes by itself. */
+  readonly #replaced = new WeakSet<HostConnection>();
   #last: Opening | null = null;
   #shared: HostConnection | null = null;
 
@@ -75,8 +77,8 @@ export class HostConnections {
   }
 
   /** A root session, over the shared connection if it may be `kept`, otherwise over its own. */
-  async openRoot(isKept: boolean): Promise<Opened<HostSession>> {
-    const opened = await (isKept ? this.share("change") : this.#open("change"));
+  async openRoot(use: ConnectionUse): Promise<Opened<HostSession>> {
+    const opened = await (use === "kept" ? this.share("change") : this.#open("change"));
     if (!opened.ok) return opened;
     const connection = opened.value;
     const access = await connection.findRoot();
@@ -84,6 +86,7 @@ export class HostConnections {
       await this.#giveBack(connection);
       return access;
     }
+    if (use === "sole") this.#replaceOthers(connection);
     const giveBack = (): Promise<void> => this.#giveBack(connection);
     return ok(new RootSession({ session: connection.session, elevation: access.value, giveBack }));
   }
@@ -95,12 +98,23 @@ export class HostConnections {
     await Promise.all([...this.#living].map(({ session }) => session.close()));
   }
 
+  /** Nothing waits for the others, because they may hang. */
+  #replaceOthers(connection: HostConnection): void {
+    this.#shared = connection;
+    this.#last = Promise.resolve(ok(connection));
+    for (const other of this.#living) {
+      if (other === connection) continue;
+      this.#replaced.add(other);
+      void other.session.closeWhenIdle();
+    }
+  }
+
   async #keep(opened: Opened<HostConnection>, purpose: Purpose): Opening {
     return opened.ok && opened.value.session.isOpen ? opened : this.#find(purpose);
   }
 
   async #find(purpose: Purpose): Opening {
-    const living = [...this.#living].find(({ session }) => session.isOpen);
+    const living = [...this.#living].find((each) => each.session.isOpen && !this.#replaced.has(each));
     const opened = living === undefined ? await this.#open(purpose) : ok(living);
     this.#shared = opened.ok ? opened.value : null;
     return opened;
@@ -122,6 +136,6 @@ export class HostConnections {
   /** The last live connection is kept for the next query. */
   async #giveBack(connection: HostConnection): Promise<void> {
     const isNeeded = this.#shared === null || this.#shared === connection || !this.#shared.session.isOpen;
-    if (!isNeeded) await connection.session.close();
+    if (!isNeeded && !this.#replaced.has(connection)) await connection.session.close();
   }
 }

@@ -13,7 +13,7 @@ export function openReach(connect: Connect): Reach {
   return {
     open: async (host, purpose, use = "fresh") => {
       const connections = cached(hosts, host, () => new HostConnections((wanted) => connect(host, wanted)));
-      if (purpose === "change") return connections.openRoot(use === "kept");
+      if (purpose === "change") return connections.openRoot(use);
       const opened = await connections.share(purpose);
       return opened.ok ? { ok: true, value: opened.value.session } : opened;
     },

@@ -3,6 +3,9 @@ import type { HostReach, HostSession, Result, Unreachable } from "#model/index.j
 /** What a session is for; see `HostReach`. */
 export type Purpose = Parameters<HostReach["open"]>[1];
 
+/** Which connection a session for changes gets; see `HostReach`. */
+export type ConnectionUse = NonNullable<Parameters<HostReach["open"]>[2]>;
+
 /** The result of opening a session. */
 export type Opened<S = HostSession> = Result<S, Unreachable>;
 

@@ -55,6 +55,12 @@ export class ShellSession implements HostSession {
     clearTimeout(impatience);
   }
 
+  /** Closes it once the commands that were asked for so far have their answers. */
+  async closeWhenIdle(): Promise<void> {
+    await this.#last;
+    await this.close();
+  }
+
   async #send(command: HostCommand): Promise<HostAnswer> {
     if (this.#gone !== null) return { kind: "unreachable", why: this.#gone };
     if (command.words.some((word) => word.includes("\0")))

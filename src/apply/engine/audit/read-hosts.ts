@@ -1,6 +1,6 @@
 import type { HostId } from "#model/index.js";
 import type { Actor } from "../ports/host-audit.js";
-import type { RunContext } from "../rounds/context.js";
+import { type RunContext, speakTo } from "../rounds/context.js";
 import { askEach, failuresOf, type HostFailure } from "../rounds/round.js";
 import type { HostStep } from "../terms/run-program.js";
 import { filesOf } from "../terms/step-files.js";
@@ -16,7 +16,7 @@ interface Occasion {
   readonly isHasty?: boolean;
 }
 
-/** Has each host print its whole network for the audit. Returns those that did not. */
+/** Has each host print its whole network for the audit, and logs in again if an MTU has fallen. Returns those that did not. */
 export async function readHosts(
   run: RunContext,
   hosts: readonly HostId[],
@@ -33,7 +33,20 @@ export async function readHosts(
     audit.record(host, reply.kind === "done" ? reply.value : null, next(host));
     return reply;
   });
+  await replaceConnections(run, audit.takeNarrowed());
   return failuresOf(replies);
+}
+
+/**
+ * TCP agrees on a segment size when it connects, and a link drops larger frames without a word, so older connections would hang at their
+ * next long request. A narrowed host may be this machine or a jump host, so the others' are replaced too, but not after each host of a
+ * phase that goes one by one.
+ */
+async function replaceConnections(run: RunContext, narrowed: readonly HostId[]): Promise<void> {
+  if (narrowed.length === 0) return;
+  const { hosts, policy } = run.program;
+  const replaced = policy.order === "lock-step" ? hosts : narrowed;
+  await Promise.all(replaced.map((host) => speakTo(run, host).client.replaceConnections()));
 }
 
 /** The files that the run writes, and the directories of drop-ins among them. */

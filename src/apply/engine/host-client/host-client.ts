@@ -202,16 +202,27 @@ export class HostClient {
    * a firewall that drops only new connections, it can roll back without waiting for the timer.
    */
   async observeAfresh(): Promise<HostReply<HostStatus>> {
+    const why = await this.#logInAgain("fresh");
+    return why === null ? this.observe() : { kind: "unreachable", why };
+  }
+
+  /** Replaces every connection to the host with a new login, those of probes too. They stay if it fails. A lost host is not waited for. */
+  async replaceConnections(): Promise<void> {
+    if (this.#session !== null) await this.#logInAgain("sole");
+  }
+
+  /** Returns null, or why the old session stays. */
+  async #logInAgain(use: "fresh" | "sole"): Promise<string | null> {
     const old = this.#session;
     this.#use = "fresh";
     this.#session = null;
-    const opened = await this.#open();
+    const opened = await this.#open(use);
     if (typeof opened === "string") {
       this.#session = old;
-      return { kind: "unreachable", why: opened };
+      return opened;
     }
     await old?.close();
-    return this.observe();
+    return null;
   }
 
   /** Returns the host's status. Retries once over a fresh session if the answer is lost. */
@@ -261,9 +272,9 @@ export class HostClient {
     return answer;
   }
 
-  async #open(): Promise<HostSession | string> {
+  async #open(use: "kept" | "fresh" | "sole" = this.#use): Promise<HostSession | string> {
     if (this.#session !== null) return this.#session;
-    const opened = await this.#options.reach.open(this.host, "change", this.#use);
+    const opened = await this.#options.reach.open(this.host, "change", use);
     if (!opened.ok) {
       const { error } = opened;
       // A host that refuses the login needs advice of its own. Silence is often shared, and the report advises on it once.

@@ -20,6 +20,8 @@ export interface HostAudit {
   readonly begin: () => void;
   /** Takes the host's answer to `network`, or null if there is none. `next` is at work from now on. */
   readonly record: (host: HostId, answer: string | null, next: Actor) => void;
+  /** The hosts whose readings have shown a lower MTU since the last call. */
+  readonly takeNarrowed: () => readonly HostId[];
   readonly hasRead: (host: HostId) => boolean;
   readonly judge: (host: HostId, goal: AuditGoal) => Promise<HostFindings>;
 }
