@@ -43,6 +43,7 @@ const SERVER_FILES = [
  * indented by one space, with a final empty line if the file ends in a newline. Changes nothing and contacts no other host.
  *
  * - A file is `private` unless every user can enter its directory and read it.
+ * - Processes cost most of its time. So systemd is asked once, and prints one state for each unit, and no process starts for a pod's link.
  * - `copy_flake` is in `host/read/flake.sh`.
  * - In a container, /sys may show the links of another namespace, so links unknown to `ip` are skipped.
  * - `/run/systemd/netif/links/INDEX` names the systemd-networkd file that configures a link (networkd-state-file.c).
@@ -59,18 +60,34 @@ const SERVER_FILES = [
  */
 export const SURVEY_SCRIPT = `
 fact() { printf '%s\\n' "$*"; }
+nl='
+'
 copy() {
   for file do
     [ -f "$file" ] || continue
     if [ ! -r "$file" ]; then fact unreadable "$file"
     elif [ "$(wc -c <"$file")" -gt 1048576 ]; then fact large "$file"
     else
-      case $(ls -ldL "$file" "\${file%/*}/" 2>/dev/null | cut -c 1,8,10 | tr -d '\\n') in d?[xt]-r?) ;; *) fact private "$file" ;; esac
+      case $(ls -ldL "$file" "\${file%/*}/" 2>/dev/null) in d????????[xt]*"$nl"-??????r*) ;; *) fact private "$file" ;; esac
       fact file "$file"; sed 's/^/ /' "$file"; echo
     fi
   done
 }
-runs() { for unit do [ "$(systemctl is-active "$unit" 2>/dev/null)" != active ] || return 0; done; return 1; }
+list_active() {
+  local state
+  for state in $(systemctl is-active "$@" 2>/dev/null); do
+    [ "$state" != active ] || printf ' %s ' "$1"
+    [ $# = 0 ] || shift
+  done
+}
+runs() { for unit do case $active in *" $unit "*) return 0 ;; esac; done; return 1; }
+find_value() {
+  value=
+  [ -r "$1" ] || return 1
+  while IFS= read -r value; do case $value in "$2"*) value=\${value#"$2"}; return 0 ;; esac; done <"$1"
+  value=
+  return 1
+}
 fact hostname "$(cat /proc/sys/kernel/hostname)"
 (. /etc/os-release; fact os "$ID" "$VERSION_ID") 2>/dev/null
 systemctl --version 2>/dev/null | sed -n '1s/^systemd /version systemd /p'
@@ -80,13 +97,13 @@ dpkg-query -W -f '\${Status} \${Package} \${Version}\\n' netplan.io netplan-gene
 ${CLOUD_INIT_WRITES_NETWORK} || fact disowned cloud-init
 [ ! -f /etc/network/.pve-ignore.interfaces ] && [ ! -f /etc/systemd/network/.pve-ignore.eth0.network ] || fact disowned proxmox-container
 node_units="${NODE_PROGRAMS.flatMap(servicesOf).join(" ")} $(${LIST_RENAMED_UNITS})"
-for unit in systemd-networkd NetworkManager networking $node_units snap.microk8s.daemon-kubelite kubelet keepalived; do
-  [ "$(systemctl is-active "$unit" 2>/dev/null)" != active ] || fact active "$unit"
-done
+reported="systemd-networkd NetworkManager networking $node_units snap.microk8s.daemon-kubelite kubelet keepalived"
+active=$(list_active $reported network firewalld ${SERVER_FILES.map(([units]) => units).join(" ")})
+for name in $reported; do ! runs "$name" || fact active "$name"; done
 for unit in $node_units; do
   [ "$(systemctl is-enabled "$unit" 2>/dev/null)" != enabled ] || fact enabled "$unit"
 done
-[ "$(systemctl is-active NetworkManager 2>/dev/null)" != active ] || (
+! runs NetworkManager || (
   export LC_ALL=C
   connected=$(nmcli -t -e no -f STATE,DEVICE device | sed -n 's/^connected://p')
   nmcli -t -e no -f TYPE,DEVICE,FILENAME connection show | while IFS=: read -r type name file; do
@@ -98,15 +115,16 @@ done
 ) 2>/dev/null
 links=$(ip link 2>/dev/null)
 for link in /sys/class/net/*; do
-  name=\${link##*/}; index=$(cat "$link/ifindex" 2>/dev/null) || continue
-  case $links in *" $(cat "$link/address") "*) ;; *) continue ;; esac
+  name=\${link##*/}
+  { read -r index <"$link/ifindex" && read -r address <"$link/address"; } 2>/dev/null || continue
+  case $links in *" $address "*) ;; *) continue ;; esac
   [ ! -e "$link/device" ] || fact hardware "$name"
-  driver=$(sed -n 's/^E:ID_NET_DRIVER=//p' "/run/udev/data/n$index" 2>/dev/null)
-  [ -n "$driver" ] || driver=$(readlink "$link/device/driver" 2>/dev/null)
-  [ -z "$driver" ] || fact driver "$name" "\${driver##*/}"
-  file=$(sed -n 's/^NETWORK_FILE=//p' "/run/systemd/netif/links/$index" 2>/dev/null)
-  [ -z "$file" ] || fact networkd "$name" "$file"
-  ! grep -q "^$name=" /run/network/ifstate 2>/dev/null || fact ifupdown "$name"
+  find_value "/run/udev/data/n$index" E:ID_NET_DRIVER=
+  if [ -z "$value" ] && [ -L "$link/device/driver" ]; then value=$(readlink "$link/device/driver"); fi
+  [ -z "$value" ] || fact driver "$name" "\${value##*/}"
+  find_value "/run/systemd/netif/links/$index" NETWORK_FILE=
+  [ -z "$value" ] || fact networkd "$name" "$value"
+  ! find_value /run/network/ifstate "$name=" || fact ifupdown "$name"
 done
 for state in /run/network/ifstatenew /var/tmp/network/ifstatenew; do [ ! -s "$state" ] || fact ifupdown2; done
 for folder in /etc/netplan /etc/network/interfaces.d /etc/systemd/network /etc/NetworkManager/system-connections \\
@@ -120,13 +138,13 @@ if grep -qsE '^[[:space:]]*(static|inform)[[:space:]]' /etc/dhcpcd.conf && grep 
 for folder in /etc/sysconfig/network-scripts /etc/sysconfig/network; do
   [ -d "$folder" ] || continue
   case $(systemctl show -p Id network.service 2>/dev/null) in *NetworkManager*) continue ;; esac
-  [ "$(systemctl is-active network 2>/dev/null)" != active ] || copy "$folder"/ifcfg-* "$folder"/route* "$folder"/rule* "$folder"/ifroute-* "$folder"/ifrule-*
+  ! runs network || copy "$folder"/ifcfg-* "$folder"/route* "$folder"/rule* "$folder"/ifroute-* "$folder"/ifrule-*
 done
 copy /etc/config/network /etc/config/dhcp /etc/config/firewall /etc/config/wireless /etc/nftables.d/*.nft
 if [ -r /etc/ufw/user.rules ] || grep -qsi '^ENABLED=.*yes' /etc/ufw/ufw.conf; then copy /etc/default/ufw /etc/ufw/*.conf /etc/ufw/*.rules; fi
 md5sum /etc/default/ufw /etc/ufw/*.* /usr/share/ufw/*.conf /usr/share/ufw/*.rules /etc/sysctl.conf /etc/sysctl.d/*.conf 2>/dev/null | sed 's/^/md5 /'
 dpkg-query -W -f '\${Conffiles}\\n' 2>/dev/null | grep -E '^ /etc/(default/ufw|ufw/|sysctl)' | sed 's/^/conffile/'
-if [ ! -e /etc/NIXOS ] && [ "$(systemctl is-active firewalld 2>/dev/null)" = active ]; then
+if [ ! -e /etc/NIXOS ] && runs firewalld; then
   ls /etc/firewalld/. >/dev/null 2>&1 || fact unreadable /etc/firewalld
   copy /etc/firewalld/firewalld.conf /etc/firewalld/direct.xml
   for kind in zones policies services ipsets; do copy /etc/firewalld/$kind/*.xml; done
