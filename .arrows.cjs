@@ -105,7 +105,7 @@ const PACKAGES = {
   "@rgrove/parse-xml": ["formats/firewalld"],
   picomatch: ["formats/reading"],
   "fastest-levenshtein": ["model", "formats/document"],
-  "p-limit": ["hosts"],
+  "p-limit": ["hosts", "disk"],
 };
 
 module.exports = { PURE, SYNTAXES, FOLDERS, NARROWER, PACKAGES };

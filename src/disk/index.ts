@@ -8,4 +8,4 @@
 export { closeToOthers, isAnyPrivate, isPrivateSource } from "./access.js";
 export { packagePath } from "./package-path.js";
 export { resolveExisting, resolveInside } from "./resolve-inside.js";
-export { beginFile, type FilePlace, removeFile, writeFile } from "./write-file.js";
+export { beginFile, type FilePlace, removeFile, syncFiles, writeFile } from "./write-file.js";

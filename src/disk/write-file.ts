@@ -10,7 +10,9 @@ import {
   statSync,
   writeFileSync,
 } from "node:fs";
+import { open } from "node:fs/promises";
 import { basename, dirname, join, resolve } from "node:path";
+import pLimit from "p-limit";
 import { accessOfCopy, grantAccess } from "./access.js";
 import { resolveInside } from "./resolve-inside.js";
 
@@ -70,6 +72,17 @@ export function beginFile(path: string, place: FilePlace = {}): PendingFile {
       rmSync(pending, { force: true });
     },
   };
+}
+
+/** Each holds a descriptor. */
+const SYNCS_AT_ONCE = 16;
+
+/** Syncs files that were written as scratch. A file system commits syncs that wait together in one go. */
+export async function syncFiles(paths: readonly string[]): Promise<void> {
+  await pLimit(SYNCS_AT_ONCE).map(paths, async (path) => {
+    await using file = await open(path);
+    await file.sync();
+  });
 }
 
 /** Removes a file of a tree, if it exists. Of a link, only the link goes. */

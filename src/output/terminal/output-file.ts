@@ -64,7 +64,8 @@ const PROBLEMS: Readonly<Record<string, string>> = {
   ENOSPC: "no space left on the disk",
 };
 
-function asFailure(error: unknown, file: string, { tree }: FilePlace): unknown {
+/** Turns an error of the file system into a message for the operator. Any other is returned as it is. */
+export function asFailure(error: unknown, file: string, { tree }: FilePlace): unknown {
   const problem = PROBLEMS[errorCode(error) ?? ""];
   if (problem === undefined) return error;
   return usageFailure(

@@ -1,9 +1,9 @@
 import { existsSync, readdirSync, renameSync } from "node:fs";
 import { join, posix } from "node:path";
-import { type FilePlace, resolveInside } from "#disk/index.js";
+import { type FilePlace, resolveInside, syncFiles } from "#disk/index.js";
 import { isFromUtf16, tryRead, withOwnMark } from "#model/index.js";
 import { usageFailure } from "./command-failure.js";
-import { writeOutputFile } from "./output-file.js";
+import { asFailure, writeOutputFile } from "./output-file.js";
 
 /** How the files of a directory are written. */
 interface TreeOptions {
@@ -46,11 +46,23 @@ export async function addOutputFiles(
   { tree = folder, accessOf = () => ({ isPrivate: true }) }: TreeOptions = {},
 ): Promise<void> {
   const hosts = existsSync(join(folder, "hosts")) ? "/hosts/" : UNFINISHED;
+  const hidden: string[] = [];
   for (const [path, text] of files) {
     const target = join(folder, posix.join("/", path).replace(/^\/hosts\//, hosts));
     const encoding = isFromUtf16(text) ? "utf16le" : "utf8";
-    await writeOutputFile(target, [withOwnMark(text)], { tree, encoding, ...accessOf(path, text) });
+    // A snapshot has some twenty files for each host, and a disk takes milliseconds for each sync.
+    const isScratch = target.startsWith(join(folder, UNFINISHED));
+    await writeOutputFile(target, [withOwnMark(text)], {
+      tree,
+      encoding,
+      isScratch,
+      ...accessOf(path, text),
+    });
+    if (isScratch) hidden.push(target);
   }
+  await syncFiles(hidden).catch((error: unknown) => {
+    throw asFailure(error, folder, { tree });
+  });
   if (hosts === UNFINISHED && existsSync(join(folder, hosts)))
     renameSync(join(folder, hosts), join(folder, "hosts"));
 }
