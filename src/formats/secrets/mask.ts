@@ -1,3 +1,4 @@
+import { memoized } from "#model/index.js";
 import { findInCommands } from "./in-commands.js";
 import { findInDescription } from "./in-comments.js";
 import { findInLines, findInOutput } from "./in-lines.js";
@@ -38,12 +39,13 @@ export function findSecrets(path: string, text: string): readonly Span[] {
   return FINDERS[syntaxOf(path, text)](text);
 }
 
+/** The hosts of a fleet have many files in common, and a command masks each of them several times. */
 const FINDERS = {
-  nix: findInNix,
-  yaml: findInYaml,
-  xml: findInXml,
-  shell: (text: string) => findBesideRemarks(text, findInCommands),
-  lines: (text: string) => findBesideRemarks(text, findInLines),
+  nix: memoized(findInNix),
+  yaml: memoized(findInYaml),
+  xml: memoized(findInXml),
+  shell: memoized((text: string) => findBesideRemarks(text, findInCommands)),
+  lines: memoized((text: string) => findBesideRemarks(text, findInLines)),
 };
 
 /** The quoted comment or log prefix of a firewall rule. */
