@@ -1,5 +1,15 @@
 import { posix } from "node:path";
-import { attempt, cached, err, type Failure, InputError, ok, type Result } from "#model/index.js";
+import {
+  addTo,
+  attempt,
+  cached,
+  err,
+  type Failure,
+  InputError,
+  memoized,
+  ok,
+  type Result,
+} from "#model/index.js";
 import { isLeftBehind } from "./dangling-link.js";
 import { MAX_CONFIGURATION_BYTES } from "./folder-tree.js";
 import { readBlobs } from "./git-blobs.js";
@@ -126,15 +136,23 @@ function isDangling(commit: Commit, path: string): boolean {
   if (commit.entries.get(path)?.isLink !== true) return false;
   const target = resolveLinks(commit, path).replace(/\/+$/, "");
   if (target === "/dev/null" || target === "." || commit.entries.has(target)) return false;
-  return ![...commit.entries.keys()].some((file) => file.startsWith(`${target}/`));
+  return !filesByFolder(commit.entries).has(`${target}/`);
 }
+
+/** The files below each directory, which is empty or ends in a slash. Readers list some twenty directories for each host. */
+const filesByFolder = memoized((entries: Commit["entries"]): ReadonlyMap<string, readonly string[]> => {
+  const folders = new Map([["", [...entries.keys()]]]);
+  for (const file of entries.keys())
+    for (const { index } of file.matchAll(/\//g)) addTo(folders, file.slice(0, index + 1), file);
+  return folders;
+});
 
 function listPaths(commit: Commit, path: string, typed: string): readonly string[] {
   const folder = resolveLinks(commit, posix.join(commit.prefix, path));
   const below = folder === "" || folder === "." ? "" : `${folder.replace(/\/+$/, "")}/`;
   const shown = posix.normalize(typed).replace(/\/+$/, "");
-  return [...commit.entries.keys()]
-    .filter((file) => file.startsWith(below) && !(isLeftBehind(file) && isDangling(commit, file)))
+  return (filesByFolder(commit.entries).get(below) ?? [])
+    .filter((file) => !(isLeftBehind(file) && isDangling(commit, file)))
     .map((file) => (shown === "." ? file.slice(below.length) : `${shown}/${file.slice(below.length)}`))
     .sort((a, b) => (a < b ? -1 : 1));
 }

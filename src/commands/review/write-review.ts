@@ -1,7 +1,7 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join, normalize } from "node:path";
 import { isAnyPrivate, removeFile, writeFile } from "#disk/index.js";
-import { tryRead } from "#model/index.js";
+import { memoized, tryRead } from "#model/index.js";
 import { shellQuote } from "#model/text/index.js";
 import {
   buildPage,
@@ -79,12 +79,14 @@ async function savePlan(made: MadePlan, name: string, context: CommandContext) {
   return page;
 }
 
-/** null for a later plan, which starts from edits that the checkout does not have yet. */
-function readTexts({ file, options, result }: MadePlan): ReturnType<typeof readPlannedTexts> | null {
-  if (options.standIns?.from.texts !== undefined) return null;
-  const texts = readPlannedTexts(file, options.fleet ?? FLEET_FILE, result.change.before.snapshot);
-  return texts.ok ? texts : null;
-}
+/** null for a later plan, which starts from edits that the checkout does not have yet. It makes a change file's edits again. */
+const readTexts = memoized(
+  ({ file, options, result }: MadePlan): ReturnType<typeof readPlannedTexts> | null => {
+    if (options.standIns?.from.texts !== undefined) return null;
+    const texts = readPlannedTexts(file, options.fleet ?? FLEET_FILE, result.change.before.snapshot);
+    return texts.ok ? texts : null;
+  },
+);
 
 /** A change file's edits are in the checkout only after `--sync`, and the next plan starts from them. */
 function listCommands({ parts, fleets }: Review, names: readonly string[]): readonly string[] {
