@@ -18,7 +18,16 @@ import {
   withPorts,
 } from "#hosts/discover/index.js";
 import { askHost, type SessionOf, TOOL_PATH } from "#hosts/probe/index.js";
-import { cached, err, type Host, type HostId, type NoSession, ok, type Result } from "#model/index.js";
+import {
+  cached,
+  err,
+  groupBy,
+  type Host,
+  type HostId,
+  type NoSession,
+  ok,
+  type Result,
+} from "#model/index.js";
 import type { InitLogins } from "./logins.js";
 import { say } from "./messages.js";
 
@@ -64,9 +73,10 @@ export async function inspect(
     hosts: distinct.map(({ key }) => key),
     segments: [],
   });
+  const byFolder = groupBy(files, ([path]) => /^hosts\/[^/]*\//.exec(path)?.[0] ?? "");
   return distinct.flatMap((machine) => {
     const folder = `hosts/${machine.key}/`;
-    const own = [...files].filter(([path]) => path.startsWith(folder) || path === "wiring.json");
+    const own = [...(byFolder.get("") ?? []), ...(byFolder.get(folder) ?? [])];
     const reading = readCollected({ files: new Map(own), hosts: [] }, "");
     const state = reading.ok ? reading.value.snapshot.hosts.get(machine.key) : undefined;
     const named = own.flatMap(([path, text]): readonly (readonly [string, string])[] =>
