@@ -1,10 +1,10 @@
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { defaultPlaces, labDown, labNetworkWords, labWords, openLab } from "#hosts/lab/index.js";
+import { labDown, labNetworkWords, labWords, openLab } from "#hosts/lab/index.js";
 import { inParallel } from "#hosts/probe/index.js";
 import { NETPLAN, ROUTING_CHANGES, routesOf, writeSite } from "./fleets/booted-site.js";
-import { PROGRAM, printDocument, readJournal, run } from "./parts/booted-lab.js";
+import { cpuMsOf, PROGRAM, printDocument, readJournal, run } from "./parts/booted-lab.js";
 import { changeWords, PEERS } from "./parts/peers.js";
 
 /**
@@ -178,17 +178,14 @@ function requireChange(site, routing) {
  */
 async function time(site, words) {
   const operator = `h${openLab(LAB).hosts.find(({ id }) => id === "operator")?.number}`;
-  const [own, all, begun] = [cpuMsOf(operator), cpuMsOf(""), Date.now()];
+  const [own, all, begun] = [cpuMsOf(LAB, operator), cpuMsOf(LAB, ""), Date.now()];
   const stdout = await run(site.folder, labNetworkWords(LAB, "operator", words));
-  const [ms, controllerCpuMs] = [Date.now() - begun, cpuMsOf(operator) - own];
-  return { stdout, begun, figures: { ms, controllerCpuMs, hostsCpuMs: cpuMsOf("") - all - controllerCpuMs } };
-}
-
-/** @param {string} group Below the lab's. */
-function cpuMsOf(group) {
-  const root = existsSync("/sys/fs/cgroup/unified") ? "/sys/fs/cgroup/unified" : "/sys/fs/cgroup";
-  const text = readFileSync(join(root, defaultPlaces().label, LAB, group, "cpu.stat"), "utf8");
-  return Math.round(Number(/usage_usec (\d+)/.exec(text)?.[1]) / 1000);
+  const [ms, controllerCpuMs] = [Date.now() - begun, cpuMsOf(LAB, operator) - own];
+  return {
+    stdout,
+    begun,
+    figures: { ms, controllerCpuMs, hostsCpuMs: cpuMsOf(LAB, "") - all - controllerCpuMs },
+  };
 }
 
 const results = [];

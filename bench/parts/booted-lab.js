@@ -1,8 +1,9 @@
 import { execFile } from "node:child_process";
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { cpus } from "node:os";
-import { resolve } from "node:path";
+import { join, resolve } from "node:path";
 import { promisify } from "node:util";
+import { defaultPlaces } from "#hosts/lab/index.js";
 
 export const PROGRAM = resolve(import.meta.dirname, "../../bin/pointsman");
 
@@ -33,6 +34,18 @@ export function readJournal(cwd, answer) {
     .trim()
     .split("\n")
     .map((line) => JSON.parse(line));
+}
+
+/**
+ * The CPU time that a control group of a lab has used.
+ *
+ * @param {string} lab
+ * @param {string} group Below the lab's.
+ */
+export function cpuMsOf(lab, group) {
+  const root = existsSync("/sys/fs/cgroup/unified") ? "/sys/fs/cgroup/unified" : "/sys/fs/cgroup";
+  const text = readFileSync(join(root, defaultPlaces().label, lab, group, "cpu.stat"), "utf8");
+  return Math.round(Number(/usage_usec (\d+)/.exec(text)?.[1]) / 1000);
 }
 
 /**

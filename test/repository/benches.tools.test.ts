@@ -7,6 +7,7 @@ import { ROOT } from "./root.js";
 /** They make hosts on this machine, as root: `npm run bench incident-lab`. */
 const ON_HOSTS = [
   "apply.js",
+  "commands.js",
   "duration.js",
   "host-program.js",
   "incident-lab.js",
@@ -65,7 +66,7 @@ describe("The benches", () => {
 
   it.each(ON_HOSTS)("%s names its machine when asked to measure nothing", (file) => {
     const { id, machine, results } = runBench(file);
-    expect(id).toMatch(/^B(?:[578]|1[25678])$/);
+    expect(id).toMatch(/^B(?:[578]|1[256789])$/);
     expect(machine.cores).toBeGreaterThan(0);
     expect(results).toEqual([]);
   });
