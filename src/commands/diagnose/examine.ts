@@ -153,11 +153,9 @@ async function askArp(sessionOf: SessionOf, network: Network): Promise<ArpAnswer
   const all = await inParallel(askers, HOSTS_AT_ONCE, async (questions): Promise<ArpAnswers> => {
     const [{ observer }] = questions;
     const programs = await askArpPrograms(sessionOf, observer);
-    const received = await inParallel(questions, 1, async ({ ip }) => {
-      const answers = await askAddresses(sessionOf, new Map([[observer, [formatIp(ip)]]]), "arping");
-      return answers.flatMap(readReplies);
-    });
-    return { heard: received.flat(), programs };
+    const addresses = questions.map(({ ip }) => formatIp(ip));
+    const answers = await askAddresses(sessionOf, new Map([[observer, addresses]]), "arping");
+    return { heard: answers.flatMap(readReplies), programs };
   });
   const ofServices = [...chooseServiceQuestions(network)].map(
     ([host, all]) => [host, all.map(formatIp)] as const,

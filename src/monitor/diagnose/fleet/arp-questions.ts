@@ -11,7 +11,7 @@ export interface ArpQuestion {
 
 /** A host that answers for others does not receive its own replies, so two hosts probe. */
 const OBSERVERS = 2;
-/** Each query takes two seconds, and a host runs them in sequence. */
+/** Each query is a few broadcasts, and a host sends all of its own at once. */
 const MAX_OF_HOST = 3;
 
 /** Each address in a segment is probed by the hosts that follow its owner in a ring. Addresses with lost flows come first. */
