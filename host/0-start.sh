@@ -1,6 +1,7 @@
 #!/bin/sh
 # pointsman-host: applies one change to this host's network, and rolls it back automatically unless it is confirmed in time.
 # On a host it is one POSIX sh file (dash, busybox ash, bash): the files of this directory, joined in name order.
+# The scripts that the host has needed so far follow them; see 2-scripts.sh.
 # Input is data: nothing is eval'ed, and words are split only at tabs. Only a guarded change, which needs its own permission, runs scripts.
 # host/README.md has the commands and files; docs/apply.md shows how to confirm or roll back at the console.
 #

@@ -27,5 +27,15 @@ write_out() { # PATH...
   if command -v fsync >/dev/null; then fsync "$@"; else sync -d "$@"; fi 2>/dev/null || sync -d / 2>/dev/null || sync
 }
 
+# Calls $2 until it succeeds, for at most $1 seconds.
+patiently() {
+  now
+  limit=$((up + $1))
+  until "$2"; do
+    now
+    [ "$up" -lt "$limit" ] || return 1
+    pause && pause
+  done
+}
 # The pause after one of $1 seconds. A cause such as a full disk may go away at any time, so it does not grow beyond ten minutes.
 next_pause() { say $(($1 < 300 ? $1 * 2 : 600)); }

@@ -125,14 +125,10 @@ one_command() { # save|activate|undo|confirm|check NUMBER TOOL TEXT
   "$runner"
 }
 write_script() { printf '%b\n' "$escaped_script" >"$R/$command_kind-$number.sh"; }
-# The script that a `save` runs stays in its $SAVED, so that an undo months later uses the same text.
+# The commands of a tool find its script in their $SAVED.
 install_script() {
-  local name text
-  name=${escaped_script#*'sh "$SAVED/'}
-  name=${name%%'"'*}
-  text=$(activation_script "$name") || return
-  [ -n "$text" ] || return 0
-  mkdir -p "$R/saved-$number" && say "$text" >"$R/saved-$number/$name"
+  find_activation "$escaped_script" || return 0
+  mkdir -p "$R/saved-$number" && cp "$R/script-$got" "$R/saved-$number/$got"
 }
 # A command gets its own session and scope, so that the daemons it starts outlive this program's unit. It writes to a file, because they
 # would keep a pipe open. It inherits neither ignored signals nor the timer's protection from the OOM killer.

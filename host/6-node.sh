@@ -73,16 +73,6 @@ late_names() {
   done
 }
 node_ips() { stated node-ip i; }
-# Calls $2 until it succeeds, for at most $1 seconds.
-patiently() {
-  now
-  limit=$((up + $1))
-  until "$2"; do
-    now
-    [ "$up" -lt "$limit" ] || return 1
-    pause && pause
-  done
-}
 # Prints how long a start may take. A rollback waits longer: the change may have failed only because that was too short.
 start_seconds() {
   set -- "$(cat "$R/start-timeout" 2>/dev/null || say 180)"

@@ -149,6 +149,7 @@ begin_arming() {
   for other in $(names "$S" arming.); do (disarm "$other"); done
   command -v sha256sum >/dev/null || give_up 'sha256sum is missing: it is needed to detect changed files'
   command -v awk >/dev/null || give_up 'awk is missing: it is needed to save the network state'
+  keep_scripts
 }
 # The subcommand: would `arm` accept what is staged? It prepares the record in the same way, and then discards it.
 armable() {

@@ -6,7 +6,7 @@ case $verb:$# in
     seconds=$3 ;;
 esac
 case $verb in
-  node | connections | holds | movable | ask | track) shift && "$verb" "$@" ;;
+  node | connections | holds | movable) shift && "$verb" "$@" ;;
   pod-routes) shift && pod_routes "$@" ;;
   who-has) shift && who_has "$@" ;;
   address-probe) shift && probe_by_hand "$@" ;;
@@ -19,3 +19,4 @@ case $verb in
   kube) kube "$@" ;;
   *) "$verb" ;;
 esac
+exit # scripts may follow, which are not for this shell

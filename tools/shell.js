@@ -44,7 +44,7 @@ const scripts = execFileSync("git", listing, { cwd: ROOT, encoding: "utf8" })
   .filter((path) => path !== "" && !OLDER.has(path) && existsSync(join(ROOT, path)));
 
 if (isInstalled("shellcheck")) {
-  process.exitCode = run("shellcheck", scripts);
+  process.exitCode = run("shellcheck", ["--external-sources", "--source-path=host", ...scripts]);
   process.stdout.write(`ShellCheck read ${scripts.length} scripts.\n`);
 } else {
   process.stderr.write("The shell scripts were not checked: install `shellcheck`.\n");

@@ -3,11 +3,16 @@ import { describe, expect, it } from "vitest";
 import { readHostProgram } from "#apply/prepare/index.js";
 
 const TEXT = readHostProgram().text;
-/** The scripts of activations run in shells of their own. */
-const CODE = TEXT.replace(/END_OF_SCRIPT.*END_OF_SCRIPT/s, "")
-  .split("\n")
-  .filter((line) => !/^\s*#/.test(line))
+/** Without the scripts of activations, which use nothing of the program, and the lines that the program replaces with a file. */
+const CODE = TEXT.split(/^(?=#file )/m)
+  .filter((file) => !file.startsWith("#file activation/"))
+  .flatMap((file) => file.split("\n"))
+  .filter((line) => !/^\s*#|^\. [\w/-]+\.sh$/.test(line))
   .join("\n");
+/** The program without any script. */
+const OWN = readHostProgram()
+  .withScripts([])
+  .text.replace(/^\s*#.*\n/gm, "");
 
 describe("The text of the host program", () => {
   it("decides nothing by a settable clock, which only wakes the rollback timer", () => {
@@ -30,8 +35,8 @@ describe("The text of the host program", () => {
   });
 
   it("defines all that its short subcommands use before it runs them", () => {
-    const end = CODE.indexOf("esac", CODE.indexOf('apart "$2"'));
-    const [above, below] = [CODE.slice(0, end), CODE.slice(end)];
+    const end = OWN.indexOf("esac", OWN.indexOf('apart "$2"'));
+    const [above, below] = [OWN.slice(0, end), OWN.slice(end)];
     const listed = /usage 'expected version, [^']*/.exec(above)?.[0].match(/\w+/g) ?? [];
     const onlyNamed = [...listed, "expire", "watch", "persist"];
     const defined = below.match(/^(?:\w+(?=\(\))|(?!PATH)[A-Z_]+(?==))/gm) ?? [];
@@ -47,7 +52,7 @@ describe("The text of the host program", () => {
   });
 
   it("defines no function twice", () => {
-    const names: readonly string[] = CODE.match(/^\w+(?=\(\))/gm) ?? [];
+    const names: readonly string[] = OWN.match(/^\w+(?=\(\))/gm) ?? [];
     expect(names.filter((name, index) => names.indexOf(name) !== index)).toEqual([]);
   });
 

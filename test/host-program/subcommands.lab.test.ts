@@ -50,7 +50,7 @@ describe.each(SHELLS)("The host program under $name", (shell) => {
     const digest = sha256(readFileSync(join(host.dir, "pointsman-host"), "utf8")).slice(0, 12);
     expect(await host.run(["version"])).toEqual({
       code: 0,
-      stdout: `pointsman-host 2 ${digest}\n`,
+      stdout: expect.stringMatching(`^pointsman-host 2 ${digest}\nscripts activation/.*\n$`),
       stderr: "",
     });
     for (const bad of [[], ["jump"], ["arm", "x"], ["switch", "../x"], ["switch", "-x"], ["arm", "x", "0"]]) {

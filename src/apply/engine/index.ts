@@ -65,6 +65,7 @@ export type {
   Learnt,
   MeasureCells,
   MeasureHealth,
+  ProgramFile,
   RenewalWatch,
   RunControl,
   RunHooks,

@@ -1,28 +1,53 @@
 import { readdirSync, readFileSync } from "node:fs";
-import { join } from "node:path";
+import type { HostProgram, ProgramFile } from "#apply/engine/index.js";
 import { packagePath } from "#disk/index.js";
 import { sha256Of, withDefinitions } from "#model/index.js";
 
-const PARTS = packagePath("host");
+/** The folders of host/ whose files a host gets only if it needs them. */
+const SCRIPT_FOLDERS = ["activation", "requests"];
 
-/** This package's host program, with its parts joined into one text. */
-export function readHostProgram(): { readonly text: string; readonly sha256: string } {
-  const names = readdirSync(PARTS).filter((name) => name.endsWith(".sh"));
-  const parts = names.sort().map((name) => readFileSync(join(PARTS, name), "utf8"));
-  // The last part runs the subcommand, so all functions come before it.
-  const main = parts.pop();
-  const text = `${withDefinitions(parts.join(""))}${renderActivationScripts()}${main}`;
-  return { text, sha256: sha256Of(text) };
+/** This package's host program. Its `text` has all scripts, for a host on which Pointsman cannot add any. */
+export function readHostProgram(): Required<Omit<HostProgram, "folderOf">> {
+  const paths = SCRIPT_FOLDERS.flatMap((folder) => listFiles(folder).map((name) => `${folder}/${name}`));
+  const scripts = new Map(paths.map((path) => [path, withDefinitions(readFile(path))]));
+  const program = joinParts(paths);
+  const withScripts = (names: readonly string[]): ProgramFile => {
+    // A set visits what is added during the loop.
+    const needed = new Set(names.filter((name) => scripts.has(name)));
+    let text = program;
+    for (const name of needed) {
+      const script = scripts.get(name) ?? "";
+      text += marked(name, script);
+      for (const [, used = ""] of script.matchAll(/^\. (.*)$/gm)) if (scripts.has(used)) needed.add(used);
+    }
+    return { text, sha256: sha256Of(text) };
+  };
+  return { ...withScripts(paths), withScripts };
 }
 
-/** The shell function `activation_script NAME`, which prints that file of host/activation. */
-function renderActivationScripts(): string {
-  const folder = join(PARTS, "activation");
-  const cases = readdirSync(folder)
-    .sort()
-    .map((name) => {
-      const script = withDefinitions(readFileSync(join(folder, name), "utf8"));
-      return `${name}) cat <<'END_OF_SCRIPT' ;;\n${script}END_OF_SCRIPT\n`;
-    });
-  return `activation_script() {\ncase $1 in\n${cases.join("")}esac\n}\n`;
+/** The numbered files in one text. `is_script PATH` knows the scripts of this release, whether or not a copy has them. */
+function joinParts(scripts: readonly string[]): string {
+  const [start = "", ...rest] = listFiles("");
+  const [interpreter, ...lines] = readFile(start).split("\n");
+  const isScript = `is_script() { case $1 in ${scripts.join(" | ")}) ;; *) return 1 ;; esac; }\n`;
+  const parts = [
+    marked(start, lines.join("\n") + isScript),
+    ...rest.map((name) => marked(name, readFile(name))),
+  ];
+  return withDefinitions(`${interpreter}\n${parts.join("")}`);
+}
+
+/** `script_text` of host/2-scripts.sh finds a file by this line. */
+function marked(path: string, text: string): string {
+  return `#file ${path}\n${text}`;
+}
+
+function listFiles(folder: string): readonly string[] {
+  return readdirSync(packagePath(`host/${folder}`))
+    .filter((name) => name.endsWith(".sh"))
+    .sort();
+}
+
+function readFile(path: string): string {
+  return readFileSync(packagePath(`host/${path}`), "utf8");
 }

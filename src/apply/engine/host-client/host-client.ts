@@ -12,26 +12,8 @@ import type { HostReply } from "../terms/host-reply.js";
 import { briefLoginError } from "../terms/lost-logins.js";
 import { messages } from "../wording/messages.js";
 import { claimedBy } from "./effects.js";
-import { BAD_USAGE, isRefusedBySudo, replyOf } from "./read-answer.js";
-
-/**
- * Installs its standard input as `$1/pointsman-host`, if its SHA-256 is `$2`. It is written in full under another name and renamed, so
- * that a partial script is never run (rename(2)).
- */
-const INSTALL = `
-folder=$1 wanted=$2
-umask 077
-mkdir -p "$folder" || { echo why "the directory $folder cannot be created"; exit 4; }
-new=$folder/.pointsman-host.$$
-cat > "$new" || { rm -f "$new"; echo why "$new cannot be written"; exit 4; }
-if [ "$(sha256sum < "$new" | cut -d' ' -f1)" != "$wanted" ]; then rm -f "$new"; echo why "the uploaded host program is corrupt, or sha256sum is missing"; exit 4; fi
-sync -d "$new" 2>/dev/null || sync
-mv "$new" "$folder/pointsman-host" || { rm -f "$new"; echo why "$folder/pointsman-host cannot be installed"; exit 4; }
-sync -d "$folder" "$folder/.." 2>/dev/null || sync
-`;
-
-/** Exit codes of shells that cannot find their script: POSIX specifies 127; dash and busybox used 2 before. */
-const NOT_FOUND: readonly number[] = [127, 2];
+import { chooseUpload, installWords, parseVersion, versionOf } from "./install.js";
+import { BAD_USAGE, isMissing, isRefusedBySudo, replyOf } from "./read-answer.js";
 
 /** What a client needs to know of its host. */
 export interface HostClientOptions {
@@ -62,6 +44,9 @@ const WITH_INPUT: readonly string[] = ["stage", "trial-boot"];
 
 /** A parcel that travels alone is not worth a long wait. */
 const SHARING_MS = 5000;
+
+/** Several clients may add scripts to one host at the same moment, and only one of them succeeds each time. */
+const SCRIPT_TRIES = 8;
 
 /**
  * The client of one host's host program. It sends each request once; the caller that observes the host (`carryOut`) decides whether to
@@ -137,7 +122,7 @@ export class HostClient {
   async readCopy(run: string | null): Promise<HostReply<string>> {
     const words = ["sh", `${this.#folder()}/pointsman-host`, "runs", ...(run === null ? [] : [run])] as const;
     const answer = await this.#run(words, "");
-    const hasNone = answer.kind === "ended" && [...NOT_FOUND, BAD_USAGE].includes(answer.code);
+    const hasNone = isMissing(answer) || (answer.kind === "ended" && answer.code === BAD_USAGE);
     return hasNone ? { kind: "done", value: "" } : replyOf(answer);
   }
 
@@ -165,9 +150,20 @@ export class HostClient {
     return reply;
   }
 
+  /**
+   * A host that lacks a script for the request has done nothing. It gets the script, and then the request again. If that fails, the
+   * request has not reached its script: callers would take a refusal for the answer of an earlier release, and go on.
+   */
   async #send(args: readonly string[], input: string, timeoutMs: number): Promise<HostReply<string>> {
     const words = ["sh", `${this.#folder()}/pointsman-host`, ...args] as const;
-    return replyOf(await this.#run(words, input, timeoutMs));
+    for (let tries = 1; ; tries += 1) {
+      const reply = replyOf(await this.#run(words, input, timeoutMs));
+      if (reply.kind !== "refused" || reply.reason?.code !== "scripts") return reply;
+      const added = await this.#install(reply.reason.names);
+      const mayWork = added.kind === "done" || added.kind === "failed";
+      if (!mayWork || tries === SCRIPT_TRIES)
+        return { kind: "unreachable", why: added.kind === "done" ? reply.why : added.why };
+    }
   }
 
   /**
@@ -175,19 +171,24 @@ export class HostClient {
    * A user who may only run the host program (sudo) cannot install it, so the operator must. A program that another run installed and
    * is using is left alone, and answers read-only queries.
    */
-  async install(): Promise<HostReply<string>> {
+  install(): Promise<HostReply<string>> {
+    return this.#install([]);
+  }
+
+  async #install(scripts: readonly string[]): Promise<HostReply<string>> {
     const { hostProgram, speaker } = this.#options;
-    const { text, sha256 } = hostProgram;
-    const wanted = `pointsman-host 2 ${sha256.slice(0, 12)}`;
-    const asked = await this.tell(["version"]);
-    const found = asked.kind === "done" ? asked.value.trim() : null;
-    if (found === wanted || asked.kind === "unreachable") return asked;
-    const holder = found === null ? null : await this.#holder();
+    const answer = await this.#run(["sh", `${this.#folder()}/pointsman-host`, "version"], "");
+    const asked = replyOf(answer);
+    if (asked.kind === "unreachable") return asked;
+    const installed = asked.kind === "done" ? parseVersion(asked.value) : null;
+    const upload = chooseUpload(hostProgram, isMissing(answer) ? "missing" : installed, scripts);
+    if (upload === null) return asked;
+    const holder = installed === null || upload.isAddition ? null : await this.#holder();
     if (holder !== null && holder !== speaker?.run) return speaker === undefined ? asked : claimedBy(holder);
-    const words = ["sh", "-c", INSTALL, "pointsman-install", this.#folder(), sha256] as const;
-    const laid = await this.#run(words, text);
+    const laid = await this.#run(installWords(this.#folder(), upload), upload.text);
     if (!isRefusedBySudo(laid)) return replyOf(laid);
-    return { kind: "refused", why: messages.mayNotInstall(this.#folder(), wanted, found) };
+    const why = messages.mayNotInstall(this.#folder(), versionOf(hostProgram), installed?.version ?? null);
+    return { kind: "refused", why };
   }
 
   /** The run that has claimed the host, as the program there says. */
@@ -244,8 +245,7 @@ export class HostClient {
    */
   async #askStatusOrInstall(): Promise<HostAnswer> {
     const answer = await this.#askStatus();
-    const isMissing = answer.kind === "ended" && NOT_FOUND.includes(answer.code);
-    return isMissing && (await this.install()).kind === "done" ? this.#askStatus() : answer;
+    return isMissing(answer) && (await this.install()).kind === "done" ? this.#askStatus() : answer;
   }
 
   #askStatus(): Promise<HostAnswer> {

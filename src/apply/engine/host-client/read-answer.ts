@@ -6,6 +6,11 @@ import { messages } from "../wording/messages.js";
 /** The exit code of a host program that does not know a request. */
 export const BAD_USAGE = 64;
 
+/** Whether the shell has not found the host program: POSIX specifies 127; dash and busybox used 2 before. */
+export function isMissing(answer: HostAnswer): boolean {
+  return answer.kind === "ended" && [127, 2].includes(answer.code);
+}
+
 /** sudo(8) exits 1 if it does not run a command, with a message naming itself or the user; the install script never does that. */
 export function isRefusedBySudo(answer: HostAnswer): boolean {
   return (

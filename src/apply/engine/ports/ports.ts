@@ -91,11 +91,20 @@ export interface RunHooks {
   readonly after: (phase: RunPhase, outcome: "confirmed" | "reverted") => Promise<void>;
 }
 
-/** What runs on the hosts. */
-export interface HostProgram {
+/** The content of a host's `pointsman-host`. */
+export interface ProgramFile {
   readonly text: string;
   /** Of the text, in hex. */
   readonly sha256: string;
+}
+
+/** What runs on the hosts, with all its scripts. */
+export interface HostProgram extends ProgramFile {
+  /**
+   * The program with only these scripts, in this order, followed by those that they use. It ignores unknown names. Missing if the
+   * program has no scripts.
+   */
+  readonly withScripts?: (names: readonly string[]) => ProgramFile;
   /** The directory with the program and its state on a host; defaults to `/var/lib/pointsman`. */
   readonly folderOf?: (host: HostId) => string;
 }

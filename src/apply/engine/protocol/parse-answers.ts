@@ -138,6 +138,7 @@ export function whyOf(stdout: string): string {
 export function reasonOf(stdout: string): RefusalReason | null {
   const [code, by, ...others] = lastLine(stdout, "reason")?.split(" ") ?? releasedReason(whyOf(stdout));
   if (code === "busy" || code === "edited" || code === "returned") return { code };
+  if (code === "scripts" && by !== undefined) return { code, names: [by, ...others] };
   return (code === "taken-over" || code === "claimed" || code === "later") && by !== undefined
     ? { code, by, ...(others.length > 0 && { others }) }
     : null;

@@ -23,7 +23,9 @@ export type RefusalReason =
       readonly others?: readonly string[];
     }
   /** Another process holds the lock, a file was edited after the record wrote it, or the timer has undone a rollback. */
-  | { readonly code: "busy" | "edited" | "returned" };
+  | { readonly code: "busy" | "edited" | "returned" }
+  /** The request needs scripts that the host's copy of the program lacks. */
+  | { readonly code: "scripts"; readonly names: readonly string[] };
 
 /** The run or controller that is in the way, if the host refused with that code; else null. */
 export function holderIn(reply: HostReply<unknown>, code: "taken-over" | "claimed"): string | null {

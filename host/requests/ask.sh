@@ -1,9 +1,12 @@
 # shellcheck shell=dash
-# shellcheck disable=SC2034,SC2154 # the parts of the program share the variables that 0-start.sh lists
+# ask WORD...: what this host would be told: names, leases and router advertisements. It asks all at once, and configures nothing.
+# Prints a line `WORD ANSWER` for each answer, and `WORD unsent` if there is no tool for the question. The words are `name,NAME`,
+# `offer,LINK,ADDRESS`, `inform,LINK,ADDRESS[,SERVER]` and `routers,LINK[,ROUTER...]`, and the answers are addresses, or packets in hex.
+. 0-start.sh
+. 1-waits.sh
+. 6-boot.sh
+. 6-leases.sh
 
-# --- what this host would be told: names, leases and router advertisements. Nothing here configures anything.
-
-# ask WORD...: asks all at once. Prints a line `WORD ANSWER` for each answer, and `WORD unsent` if there is no tool for the question.
 ask() {
   local word
   for word; do
@@ -124,3 +127,5 @@ my $to = pack_sockaddr_in6(0, inet_pton(AF_INET6, "ff02::2"), $index);
 converse($socket, 5, sub { send($socket, pack("C x7", 133), 0, $to) }, sub {
   ord($_[1]) == 134 ? (inet_ntop(AF_INET6, (unpack_sockaddr_in6($_[0]))[1]), $_[1]) : ();
 }, @ARGV);'
+
+shift && ask "$@"

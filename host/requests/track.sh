@@ -1,13 +1,12 @@
 # shellcheck shell=dash
-
-# --- connections that a new firewall has never seen
-
 # track load|loaded: enters the TCP connections on standard input into connection tracking, unless it has them. Each line is
 # `CLIENT PORT SERVER PORT`. With `loaded`, a kernel that has not loaded that module is left alone. Prints `tracked` if they are entered.
 # Otherwise it prints `seen-only` if the host tracks the connections that it sees, and `untracked` if it tracks nothing.
 #
 # The kernel takes the first packet that it sees of a connection for the start of a new one. A stateful firewall that is loaded over an idle
 # connection therefore drops what the server sends next, until the client happens to speak.
+. 0-start.sh
+
 track() {
   local settings=/proc/sys/net/netfilter connections
   connections=$(grep -xE '[0-9a-f.:]+ [0-9]+ [0-9a-f.:]+ [0-9]+')
@@ -57,3 +56,5 @@ while (<STDIN>) {
   my $error = -unpack "x16 l", $reply;
   exit 1 if $error && $error != 17;
 }'
+
+shift && track "$@"
