@@ -21,7 +21,6 @@
 #   kind, target, item, was, text, new, old   the current file of `each_item` or `each_file`
 #   line, n, out  the current line of `each_line`, its number, and the output of its command
 #   daemon, tried the network daemon after `find_daemon`, and whether it has read the new files
-#   env_prefix, config_dir, data_dir, bin_dir, kubeconfig, etcd_*   the defaults of a unit after `find_distribution`
 #
 # What it knows of other software and of config formats, such as is_cni and NETWORK_TOOLS, is inserted here by src/model/shell-definitions.ts.
 set -uf

@@ -31,11 +31,15 @@ read_request() {
 
 # Puts the scripts that the staged lists name beside them. The record keeps them, so that a rollback months later uses the same text.
 keep_scripts() {
-  local staged="$S/staged/$ID" seen='' lacking=''
+  local staged="$S/staged/$ID" seen='' lacking='' file
+  for file in "$staged/forward" "$staged/revert"; do
+    if [ -f "$file" ]; then each_line "$file" keep_step; fi
+  done
   if [ -f "$staged/guarded" ]; then each_line "$staged/guarded" keep_activation; fi
   [ -z "$lacking" ] || refuse_lacking "${lacking# }"
 }
-keep_activation() { if [ "$1" = save ] && find_activation "${4:-}"; then keep_script "activation/$got"; fi; }
+keep_step() { if is_script "steps/${1:-}.sh"; then keep_script "steps/$1.sh"; fi; }
+keep_activation() { if [ "${1:-}" = save ] && find_activation "${4:-}"; then keep_script "activation/$got"; fi; }
 # Sets got to the script of Pointsman that the text $1 of a guarded `save` runs.
 find_activation() {
   # shellcheck disable=SC2016 # the text names this variable

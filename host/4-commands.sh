@@ -101,15 +101,6 @@ keep_ipv6() { # the words of `ip link add`
   done <"$R/ipv6"
   return 0
 }
-# Aborts the TCP connections of removed address $1, so that programs reconnect at once. Logins stay, because one may be running this.
-# Without CONFIG_INET_DIAG_DESTROY they time out, which takes too long for a node to stay ready, so its own programs restart.
-reset_connections() {
-  ss -Htnp state established src "$1" | awk '$5 !~ /"(sshd|dropbear)/ { print $3, $4 }' |
-    while read -r near far; do ss -Kt src "$near" dst "$far"; done >/dev/null 2>&1
-  hanging=$(ss -Htnp state established src "$1") || hanging='"kube-proxy" "kubelet"'
-  case $hanging in *'"kube-proxy"'*) stop_container kube-proxy /var/lib/kube-proxy/ ;; esac
-  case $hanging in *'"kubelet"'*) systemctl restart --no-block kubelet ;; esac
-}
 # Waits until duplicate address detection has passed for address $2 on link $1; RFC 4862, 5.4.
 address_wait() {
   now && wait_until=$((up + 20))
@@ -169,10 +160,7 @@ has_static_rules() {
 run_line() {
   case $1:${2:-}:${3:-} in
     ip-batch:*) run_batch "$@" ;;
-    node-cni:*) node_cni "$2" "$3" ;;
-    node-* | etcd-*) node_line "$@" ;;
-    kubeadm-*) kubeadm_line "$@" ;;
-    reset-connections:*) reset_connections "$2" ;;
+    node-files:*) node_files "$2" ;;
     lease-renew:*) shift && lease_renew "$@" ;;
     lease-gateway:*) lease_gateway "$2" "$3" ;;
     cutover-end:*) shift && announce "$@" ;;
@@ -208,7 +196,7 @@ run_line() {
     ip:link:add) add_link "$@" && keep_ipv6 "$@" ;;
     ip:neigh*:flush) flush_neighbours "$@" ;;
     ip:neigh*:del*) if has_iproute2; then "$@"; else shift 3 && ip neigh flush to "$@" nud all; fi ;;
-    *) "$@" ;;
+    *) if is_step "$1"; then call_step run_step "$@"; else "$@"; fi ;;
   esac
 }
 add_link() {

@@ -119,7 +119,7 @@ added_again() { sed -n "s/^ip${TAB}link${TAB}add.*${TAB}name$TAB\([^$TAB]*\).*/\
 node_again() {
   case $1 in
     ip-batch | cutover-end) try_line "$@" || : ;;
-    node-* | etcd-* | kubeadm-* | reset-connections) try_line "$@" ;;
+    *) if [ "$1" = node-files ] || is_step "$1"; then try_line "$@"; fi ;;
   esac
 }
 of_family() { # OBJECT add|del [-6] with arguments
@@ -281,7 +281,7 @@ take_back() {
   esac
   [ "$level" = 1 ] || { second_level && { each_line "$R/revert" node_again || problem=$out; }; }
   [ "$level" = 1 ] || each_fact "$touched" own_address_first
-  turn_on_kube_vips || complain "the manifest of kube-vip cannot be put back: rename \`$KUBE/manifests/$TURNED_OFF*\`"
+  turn_on_kube_vips || complain "the manifest of kube-vip cannot be put back: rename \`/etc/kubernetes/manifests/.pointsman-off.*\`"
   [ "$1" = armed ] || ! is_guarded || finish_undo
   [ -z "$complaints" ] || problem="${problem:+$problem; }$complaints"
   [ "$1" = armed ] || wake_keepalived

@@ -89,38 +89,6 @@ lay_networks() {
 }
 files_of() { (cd "$1" 2>/dev/null && find -L . -type f | sed 's,^\./,,'); }
 
-# node-system UNIT SYSTEM|old: activates a system without making it the boot default. The unit cannot start while this process does so:
-# the activation would wait for it without a limit, and start it during a full stop.
-node_system() {
-  local failed_before
-  [ "$state" != reverting ] || [ -e "$R/unsettled" ] || return 0
-  system_of "$1"
-  hold=/run/systemd/system/$unit.service.d/zz-pointsman.conf
-  unsettle && (umask 022 && mkdir -p "${hold%/*}" && printf '[Unit]\nConditionPathExists=!/proc/%s\n' $$ >"$hold") && systemctl daemon-reload || return
-  failed_before=$(failed_units)
-  said=$(umask 022 && timeout $(($(start_seconds) + 60)) "$system/bin/switch-to-configuration" test 2>&1)
-  code=$?
-  rm -f "$hold" && systemctl daemon-reload || return
-  if [ "$code" = 4 ] && [ -n "$failed_before" ] && [ "$(readlink -f /run/current-system)" = "$system" ]; then
-    # The program exits 4 if any unit has failed, even one that failed long before.
-    if [ -z "$(missing "$(failed_units)" "$failed_before")" ]; then return 0; fi
-  fi
-  # A rollback goes on to start the node if the old system is active, even though another unit has failed.
-  [ "$code" = 0 ] || [ "$state:$(readlink -f /run/current-system)" = "reverting:$system" ] ||
-    { say "switch-to-configuration exited with $code: $(say "$said" | tail -n 3)"; return 1; }
-}
-failed_units() { systemctl list-units --state=failed,auto-restart --plain --no-legend | cut -d ' ' -f 1; }
-# node-unit UNIT SYSTEM|old: uses only that unit of a system. Activating all of it would change the network out of the proved order.
-node_unit() {
-  system_of "$1"
-  unsettle && (umask 022 && generate_units pointsman-node "$system/etc/systemd/system" "$unit.service") && systemctl daemon-reload
-}
-system_of() { system=$1 && [ "$1" != old ] || system=$(cat "$R/old-system"); }
-checked_system() { # node-system|node-unit SYSTEM|old
-  [ "$2" != old ] || { readlink -f "$PROFILE" >"$R/old-system"; return; }
-  is_system "$2" || return
-  [ "$1" = node-system ] || [ -e "$2/etc/systemd/system/$unit.service" ] || { trouble="\`$2\` has no unit \`$unit\`"; return 1; }
-}
 is_system() {
   case ${1#/nix/store/} in "$1" | '' | .* | */* | *[!A-Za-z0-9+._?=-]*) trouble="\`$1\` is not a system in the Nix store"; return 1 ;; esac
   [ -x "$1/bin/switch-to-configuration" ] || { trouble="\`$1\` is not on this host: copy it there first"; return 1; }

@@ -1,11 +1,9 @@
 # --- arming
 
 checked_line() {
+  if is_step "$1"; then checked_step "$@"; return; fi
   case $1:$# in
-    node-cni:3) checked_cni_line "$@"; return ;;
-    node-* | etcd-*) checked_node_line "$@"; return ;;
-    kubeadm-*) checked_kubeadm_line "$@"; return ;;
-    reset-connections:2) ! are_addresses "$2" || return 0 ;;
+    node-files:2) case $2 in new | old) services=no && empty "$R/node"; return ;; esac ;;
     lease-renew:*) checked_lease_line "$@"; return ;;
     lease-gateway:3) link=$2 && find_script_client; return ;;
     address-wait:3) case $3 in *[!0-9a-f:.]*) ;; *:*) return 0 ;; esac ;;

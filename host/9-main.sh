@@ -6,17 +6,13 @@ case $verb:$# in
     seconds=$3 ;;
 esac
 case $verb in
-  node | connections | holds | movable) shift && "$verb" "$@" ;;
-  pod-routes) shift && pod_routes "$@" ;;
   who-has) shift && who_has "$@" ;;
   address-probe) shift && probe_by_hand "$@" ;;
   allow) shift 2 && allow "$@" ;;
   arm | extend | check | revert) "$verb" "${3:-}" ;;
   confirm-revert) confirm_revert ;;
   network-at-boot) network_at_boot ;;
-  renumber) shift && renumber_by_hand "$@" ;;
   trial-boot) shift 2 && trial_boot "$@" ;;
-  kube) kube "$@" ;;
   *) "$verb" ;;
 esac
 exit # scripts may follow, which are not for this shell

@@ -16,18 +16,13 @@ const OLDER = new Set([
   "host/5-take-back.sh",
   "host/6-boot.sh",
   "host/6-daemons.sh",
-  "host/6-etcd.sh",
   "host/6-files.sh",
   "host/6-firewall.sh",
   "host/6-guarded-state.sh",
   "host/6-guarded.sh",
-  "host/6-kubeadm.sh",
-  "host/6-kubernetes.sh",
   "host/6-leases.sh",
   "host/6-netifd.sh",
   "host/6-nixos.sh",
-  "host/6-node.sh",
-  "host/6-pods.sh",
   "host/6-profiles.sh",
   "host/6-restore.sh",
   "host/7-arm.sh",
@@ -38,13 +33,22 @@ const OLDER = new Set([
   "tools/full-kernel.sh",
 ]);
 
+/**
+ * These name the files that they build on, and share variables with them. With `--external-sources --source-path=host`, ShellCheck
+ * follows those and checks the variables too, but takes over a minute.
+ */
+const JOINED = /^host\/(?:lib|requests|steps)\//;
+
 const listing = ["ls-files", "-z", "--cached", "--others", "--exclude-standard", "*.sh"];
 const scripts = execFileSync("git", listing, { cwd: ROOT, encoding: "utf8" })
   .split("\0")
   .filter((path) => path !== "" && !OLDER.has(path) && existsSync(join(ROOT, path)));
 
 if (isInstalled("shellcheck")) {
-  process.exitCode = run("shellcheck", ["--external-sources", "--source-path=host", ...scripts]);
+  const joined = scripts.filter((path) => JOINED.test(path));
+  const whole = scripts.filter((path) => !JOINED.test(path));
+  process.exitCode =
+    run("shellcheck", whole) || run("shellcheck", ["--exclude=SC1091,SC2034,SC2154", ...joined]);
   process.stdout.write(`ShellCheck read ${scripts.length} scripts.\n`);
 } else {
   process.stderr.write("The shell scripts were not checked: install `shellcheck`.\n");

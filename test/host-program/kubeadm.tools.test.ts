@@ -187,7 +187,7 @@ describe("A server with kube-vip", () => {
     );
     host.precede("ip", `case $* in *mtu*) echo $6 $(ls ${FOLDER}) >>log; exit ;; esac`);
     // It sees only the processes of its test.
-    host.write("program", read(host, "program").replace("/proc/[0-9]*/comm", host.at("proc/[0-9]*/comm")));
+    host.write("program", read(host, "program").replaceAll("/proc/[0-9]*/comm", host.at("proc/[0-9]*/comm")));
     return host;
   }
 
@@ -327,7 +327,10 @@ describe("A server with kube-vip", () => {
     host.precede("ip", 'case $* in *"mtu 1400") kill -9 "$(cat pid)" ;; esac');
     host.write(
       "program",
-      read(host, "program").replace("\nset -uf", () => `\necho $$ >${host.at("pid")}; set -uf`),
+      read(host, "program").replace(
+        "\nset -uf",
+        () => `\n[ "$1" != switch ] || echo $$ >${host.at("pid")}; set -uf`,
+      ),
     );
     host.run("switch run-p1");
     expect(manifestsOf(host)).toEqual([".pointsman-off.kube-vip.yaml"]);

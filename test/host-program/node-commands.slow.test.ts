@@ -52,6 +52,40 @@ describe("A server of three", () => {
   });
 });
 
+describe("The script of a step", () => {
+  const LINES = { forward: [RESTART], revert: [RESTART] };
+
+  it("is asked for before anything is armed, and what was staged stays", () => {
+    const host = new StandInHost();
+    host.install([]);
+    expect(host.arm({ ...LINES, revert: [HAND_OVER, RESTART] })).toMatch(
+      /^3 reason scripts steps\/node-restart.sh steps\/etcd-hand-over.sh\n/,
+    );
+    expect(host.run("status")).not.toContain("record");
+    host.install(["steps/node-restart.sh", "steps/etcd-hand-over.sh"]);
+    expect(host.run("arm run-p1 100")).toMatch(/^0 armed/);
+  });
+
+  it("stays with its record, for a late rollback by a program that lacks it", () => {
+    const host = new StandInHost();
+    host.bring(LINES, "switch", "confirm", "release");
+    host.install([]);
+    expect(host.run("revert run-p1")).toBe("0 reverted run-p1 level 1");
+    expect(host.log()).toEqual(["restart k3s", "restart k3s"]);
+  });
+
+  it("is taken from the program for a record of a release without scripts", () => {
+    const host = new StandInHost();
+    host.bring(LINES, "switch", "confirm");
+    rmSync(host.at(`${STATE}/records/run-p1/script-node-restart.sh`));
+    host.install([]);
+    expect(host.run("revert run-p1")).toMatch(/^4 .*the script for `node-restart` is missing/);
+    host.install(["steps/node-restart.sh"]);
+    expect(host.run("revert run-p1")).toMatch(/^0 reverted/);
+    expect(host.log()).toEqual(["restart k3s", "restart k3s"]);
+  });
+});
+
 describe("A node that a change has restarted", () => {
   it("is restarted once during rollback, even though that takes two levels", () => {
     const host = new StandInHost();

@@ -1,11 +1,11 @@
 import { execFileSync } from "node:child_process";
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { readHostProgram } from "#apply/prepare/index.js";
-import { withDefinitions } from "#model/index.js";
 import { writeFiles } from "../cli/snapshot-files.js";
 import { makeScratch } from "../run/incident-plan.js";
+import { scriptText } from "./script-text.js";
 
 const scratch = makeScratch();
 afterAll(scratch.remove);
@@ -120,20 +120,18 @@ describe("The drop-in of a run", () => {
     const folder = join(scratch.path, String(++made));
     writeFiles(join(folder, "k3s/config.yaml.d"), dropIns);
     writeFiles(folder, { program: armedBy });
-    const parts = ["0-start.sh", "1-waits.sh", "6-etcd.sh", "6-node.sh"].map((name) =>
-      readFileSync(new URL(`../../host/${name}`, import.meta.url), "utf8"),
-    );
-    const around = `R=${folder} state=reverting n=1; systemctl() { [ "$3" != LoadState ] || echo loaded; }; ip() { :; }; sync() { :; }`;
-    const input = `${withDefinitions(parts.join("")).replaceAll("/etc/rancher", folder)}\n${around}\n${script}\n`;
+    const functions = scriptText("steps/node-settings.sh").replace(/start_step "\$@"\n$/, "");
+    const around = `R=${folder} state=reverting; systemctl() { [ "$3" != LoadState ] || echo loaded; }; ip() { :; }; sync() { :; }`;
+    const input = `${functions.replaceAll("/etc/rancher", folder)}\n${around}\n${script}\n`;
     const said = execFileSync("sh", [], { input, encoding: "utf8" });
     return [...said.split("\n").filter(Boolean), ...readdirSync(join(folder, "k3s/config.yaml.d"))];
   }
   const OLDER = { "90-pointsman.yaml": "node-ip: 10.0.0.1" };
-  const WRITE = "node-settings k3s 10.0.0.2 10.0.0.1";
+  const WRITE = "k3s 10.0.0.2 10.0.0.1";
 
   it("replaces that of an earlier version, and both go at the end", () => {
-    expect(run(OLDER, `node_line ${WRITE}`)).toEqual(["zz-pointsman.yaml"]);
-    expect(run({ ...OLDER, "zz-pointsman.yaml": "" }, "node_line node-settings k3s")).toEqual([]);
+    expect(run(OLDER, `run_step ${WRITE}`)).toEqual(["zz-pointsman.yaml"]);
+    expect(run({ ...OLDER, "zz-pointsman.yaml": "" }, "run_step k3s")).toEqual([]);
   });
 
   it.each([
@@ -143,27 +141,21 @@ describe("The drop-in of a run", () => {
     ["10.0.0.1", false],
     ["fd00::1,fd00::2,10.0.0.1", false],
   ])("compares both addresses with `node-ip: %s`, in any spelling", (stated, isWritten) => {
-    const said = run(
-      { "own.yaml": `node-ip: ${stated}` },
-      "node_line node-settings k3s fd00::1,10.0.0.1 || :",
-    );
+    const said = run({ "own.yaml": `node-ip: ${stated}` }, "run_step k3s fd00::1,10.0.0.1 || :");
     expect(said.includes("zz-pointsman.yaml")).toBe(isWritten);
   });
 
   it("quotes IPv6 names, and has no `node-ip` that would hide a family", () => {
-    const said = run(
-      {},
-      'node_line node-settings k3s 10.0.0.1,fd00::1 fd00:: a.lan; grep -v "#" "$settings" | tr -d "\\n"',
-    );
+    const said = run({}, 'run_step k3s 10.0.0.1,fd00::1 fd00:: a.lan; grep -v "#" "$settings" | tr -d "\\n"');
     expect(said).toEqual(['tls-san+:  - "fd00::"  - a.lan', "zz-pointsman.yaml"]);
   });
 
   it("keeps the earlier name in a record that an earlier version has armed", () => {
-    expect(run(OLDER, `node_line ${WRITE}`, "90-pointsman.yaml")).toEqual(["90-pointsman.yaml"]);
+    expect(run(OLDER, `run_step ${WRITE}`, "90-pointsman.yaml")).toEqual(["90-pointsman.yaml"]);
   });
 
   it("is refused only if a later file would replace its names", () => {
-    const script = `checked_node_line ${WRITE} || echo "$trouble"`;
+    const script = `(check_step ${WRITE}) || :`;
     expect(run({ "zzz.yml": "tls-san: [a]" }, script)[0]).toMatch(/`tls-san` in \S+zzz.yml would replace/);
     expect(run({ "api.yaml": "tls-san: [a]", "zzz.yml": "tls-san+: [a]" }, script)).toEqual([
       "api.yaml",

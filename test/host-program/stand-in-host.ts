@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { onTestFinished } from "vitest";
 import { readHostProgram } from "#apply/prepare/index.js";
+import { SCRIPTS } from "./script-text.js";
 
 /** The state directory, below the root of a host. */
 export const STATE = "var/lib/pointsman";
@@ -54,13 +55,18 @@ export class StandInHost {
 
   constructor() {
     onTestFinished(() => rmSync(this.root, { recursive: true }));
-    const text = readHostProgram().text.replace(PLACES, `${this.root}$&`);
-    this.write("program", text.replaceAll("/proc/1/ns/", "/proc/self/ns/"));
+    this.install(SCRIPTS);
     for (const folder of ["run/systemd/system", "timers"]) mkdirSync(this.at(folder), { recursive: true });
     for (const [name, script] of Object.entries(PROGRAMS)) this.standIn(name, script);
     for (const file of ["log", "routes"]) this.write(file, "");
     this.write("addresses", "2: e0 inet 10.10.0.2/16 scope global e0\n");
     this.boot("first");
+  }
+
+  /** Replaces the program with one that has these scripts. */
+  install(scripts: readonly string[]): void {
+    const text = readHostProgram().withScripts(scripts).text.replace(PLACES, `${this.root}$&`);
+    this.write("program", text.replaceAll("/proc/1/ns/", "/proc/self/ns/"));
   }
 
   at(path: string): string {

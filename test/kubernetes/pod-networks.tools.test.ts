@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
@@ -7,7 +7,7 @@ import { findPodNetworkSetups, readPodNetworkSettings } from "#formats/pins/inde
 import { CLUSTER_PINS_SCRIPT, parsePodNetwork } from "#hosts/discover/index.js";
 import { SECRET } from "../builders/pinning-files.js";
 import { settings } from "../builders/pod-network-manifests.js";
-import { ROOT } from "../repository/root.js";
+import { scriptText } from "../host-program/script-text.js";
 import { ApiServer } from "./api-server.js";
 import { placeOf } from "./options.js";
 import { definition } from "./pinning-objects.js";
@@ -23,11 +23,10 @@ function sh(script: string, input = "", code = 0): string {
   return stdout.trim();
 }
 
-/** The host program's request, with only what it needs of the other parts. */
+/** The host program's request. */
 function admit(networks: string, code = 0): string {
-  const part = readFileSync(join(ROOT, "host/6-kubernetes.sh"), "utf8");
-  const others = `say() { printf '%s\\n' "$*"; }; usage() { exit 64; }; fail() { say "$*"; exit 4; }`;
-  return sh(`${others}\n${part}\nbrand=k3s client=k3s limit=10; kube_admit ${networks}`, "", code);
+  writeFileSync(join(folder, "kube.sh"), scriptText("requests/kube.sh"));
+  return sh(`sh ${folder}/kube.sh kube run k3s admit ${networks}`, "", code);
 }
 
 const listed = (): string =>

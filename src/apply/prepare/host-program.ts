@@ -4,7 +4,7 @@ import { packagePath } from "#disk/index.js";
 import { sha256Of, withDefinitions } from "#model/index.js";
 
 /** The folders of host/ whose files a host gets only if it needs them. */
-const SCRIPT_FOLDERS = ["activation", "requests"];
+const SCRIPT_FOLDERS = ["activation", "lib", "requests", "steps"];
 
 /** This package's host program. Its `text` has all scripts, for a host on which Pointsman cannot add any. */
 export function readHostProgram(): Required<Omit<HostProgram, "folderOf">> {
@@ -29,7 +29,7 @@ export function readHostProgram(): Required<Omit<HostProgram, "folderOf">> {
 function joinParts(scripts: readonly string[]): string {
   const [start = "", ...rest] = listFiles("");
   const [interpreter, ...lines] = readFile(start).split("\n");
-  const isScript = `is_script() { case $1 in ${scripts.join(" | ")}) ;; *) return 1 ;; esac; }\n`;
+  const isScript = `is_script() { case $1 in ${scripts.filter((path) => !path.startsWith("lib/")).join(" | ")}) ;; *) return 1 ;; esac; }\n`;
   const parts = [
     marked(start, lines.join("\n") + isScript),
     ...rest.map((name) => marked(name, readFile(name))),

@@ -126,7 +126,7 @@ function listSearched(change: OpenedChange, { hosts, tree }: Scans) {
   ];
 }
 
-/** The places that `apply` updates on a kubeadm node; see host/6-kubeadm.sh. */
+/** The places that `apply` updates on a kubeadm node; see host/lib/renumber.sh. */
 const OF_KUBEADM = [
   /^\/etc\/kubernetes\/(?:kubelet|admin|super-admin|controller-manager|scheduler)\.conf$/,
   /^\/etc\/kubernetes\/manifests\/(?:etcd|kube-(?:apiserver|controller-manager|scheduler))\.yaml$/,

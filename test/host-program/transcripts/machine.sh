@@ -45,6 +45,8 @@ sum() { sum_of "$1" && echo "$s"; }
 # --- results
 
 host() (. "$0")
+# In place of the shell that runs a script, which would not have the programs above.
+shell() (if [ "$1" = -c ]; then _text=$2 && shift 3; else _text=$(cat "$1") && shift; fi; eval "$_text")
 values() { for _name; do eval "printf '%s=%s\n' $_name \"\${$_name-(unset)}\""; done; }
 present() { for _name; do [ ! -e "$R/$_name" ] && [ ! -h "$R/$_name" ] || echo "$_name"; done; }
 tree() { find "$@" \( -type l -printf '%p -> %l\n' \) -o \( -type f -printf '%p %m\n' \) | sort; }

@@ -51,12 +51,23 @@ function install(directory: string): void {
   // The program takes a PID from the third part of such a path.
   const confined = text
     .replace(/^SYSTEM_PATH=.*\nPATH=\$\{PATH.*/m, "SYSTEM_PATH=/usr/bin")
-    .replaceAll("/proc/[0-9]*", ".$&");
+    .replaceAll("/proc/[0-9]*", ".$&")
+    .replace(/exec \/bin\/sh (-c "\$request".*)/, "{ shell $1; exit; }")
+    .replace('/bin/sh "$@" </dev/null 3<&-', 'shell "$@" </dev/null 3<&-');
   const program = relocate(directory, confined.replace(" /dev/*)", " /sys/*)")); // TMPDIR may be /dev/shm
   expect(program, "a PATH with this machine's own `ip`").not.toMatch(/^\w*PATH=.*:\/sbin/m);
   writeFileSync(join(directory, "program"), program);
-  writeFileSync(join(directory, "functions"), program.slice(0, program.lastIndexOf("\ncase $verb in")));
+  writeFileSync(join(directory, "functions"), functionsOf(program));
   writeFileSync(join(directory, "machine.sh"), relocate(directory, read("machine.sh")));
+}
+
+/** The program and its scripts, without the lines that start them. */
+function functionsOf(program: string): string {
+  const [own = "", ...scripts] = program.split(/^(?=#file \w+\/)/m);
+  const definitions = scripts
+    .filter((script) => !script.startsWith("#file activation/"))
+    .map((script) => (script.startsWith("#file lib/") ? script : script.replace(/.*\n$/, "")));
+  return own.slice(0, own.lastIndexOf("case $verb in")) + definitions.join("").replace(/^\. .*/gm, "");
 }
 
 function run(directory: string, given: readonly string[], lines: readonly string[]): string {

@@ -99,7 +99,13 @@ describe("A user who may run only the host program", () => {
 
   it("can call only the scripts of requests, and stage none", async () => {
     const { client } = openHost(PROGRAM.text, false);
-    for (const words of [["../activation/ufw"], ["ufw"], ["stage", "r-p1", "script-ufw.sh"]])
+    for (const words of [
+      ["../activation/ufw"],
+      ["ufw"],
+      ["../steps/node-restart", "run_step"],
+      ["node-restart", "k3s"],
+      ["stage", "r-p1", "script-ufw.sh"],
+    ])
       expect(await client.tell(words)).toEqual({ kind: "refused", why: expect.stringMatching(/^expected /) });
   });
 });

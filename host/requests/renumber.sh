@@ -1,10 +1,9 @@
 # shellcheck shell=dash
-# shellcheck disable=SC2034,SC2154 # the parts of the program share the variables that 0-start.sh lists
-
-# --- kubeadm by hand, for a node that `movable` refuses
-
+# kubeadm by hand, for a node that `movable` refuses.
 # renumber files FROM TO...: replaces the addresses in the files that `kubeadm-move` would, and restarts nothing.
 # renumber NAME FROM TO...: does the same from standard input to standard output, for a ConfigMap or any other file.
+. lib/renumber.sh
+
 renumber_by_hand() {
   local name="${1:-}" outdated file text
   [ $# = 0 ] || shift
@@ -17,7 +16,7 @@ renumber_by_hand() {
     outdated=$(outdated_files "$1" "$2")
     # shellcheck disable=SC2094 # note_listed writes a note, not the file
     for file in $outdated; do renew_note "$file" && note_listed "$file" <"$file"; done
-    rewrite_files "$1" "$2" || fail "\`$file\` cannot be written"
+    rewrite_files "$1" "$2" "$outdated" || fail "\`$file\` cannot be written"
     for file in $outdated; do say "renumbered $file"; done
   else
     text=$(cat)
@@ -52,3 +51,5 @@ renew_note() {
   fi
 }
 notes_of() { say "$S/staged/renumber.$(say "$1" | sha256sum | cut -c 1-12)"; }
+
+shift && renumber_by_hand "$@"

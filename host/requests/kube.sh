@@ -1,10 +1,17 @@
-# --- Kubernetes, through the kubectl of a server: its kubeconfig is root's
+# shellcheck shell=dash
+# kube RUN UNIT WHAT WORDS...: a few fixed requests. The caller's arguments never become kubectl options. WHAT names a
+# function `kube_WHAT`, here or in lib/.
+. lib/admit.sh
+. lib/deployers.sh
+. lib/etcd-leader.sh
+. lib/k3s-snapshot.sh
+. lib/kubeadm.sh
+. lib/kubectl.sh
 
-# kube RUN UNIT WHAT WORDS...: a few fixed requests. The caller's arguments never become kubectl options.
 kube() {
-  find_distribution "$3" || usage "expected ${NODE_UNITS%,*} or ${NODE_UNITS##* }, found \`$3\`"
-  unit=$3 brand=${3%%-*} what=$4 limit=10
-  shift 4
+  open_unit "${3:-}" || usage "expected ${NODE_UNITS%,*} or ${NODE_UNITS##* }, found \`${3:-}\`"
+  ID=${2%%@*} what=${4:-}
+  shift $(($# < 4 ? $# : 4))
   case $what:$# in
     started:0 | proxy:0 | restart:1 | disconnect:1 | nodes:0 | pods:[01] | pods-on:[01] | evict:3 | cordon:1 | uncordon:1 | snapshot:1 | admit:* | deployers:1 | charts:0 | manifests:0) ;;
     *) usage 'expected started, proxy, restart START, disconnect ADDRESS, nodes, pods [NAMESPACE], pods-on [NODE], evict NAMESPACE POD UID, cordon NODE, uncordon NODE, admit [CIDR...], deployers RESOURCE, charts or manifests' ;;
@@ -15,36 +22,6 @@ kube() {
   done
   case $what in started | proxy | restart | disconnect | snapshot | manifests) ;; *) find_kubectl || { say absent && return; } ;; esac
   if [ "$what" = pods-on ]; then list_pods -A "--field-selector=spec.nodeName=${1:-}"; else "kube_$what" "$@"; fi
-}
-# Finds the client for the unit's own cluster, ignoring the environment. If a kubeconfig exists, a missing client is an error.
-find_kubectl() {
-  unset KUBECONFIG
-  PATH=$PATH:/usr/local/bin:/opt/bin # sudo may have left them out
-  client=kubectl
-  if [ "$brand" = k3s ]; then
-    client=k3s
-  elif [ -n "$bin_dir" ]; then
-    client=$bin_dir/kubectl
-    [ -x "$client" ] || [ ! -e "$kubeconfig" ] || client=kubectl # another data-dir
-  fi
-  command -v "$client" >/dev/null && return
-  [ ! -e "$kubeconfig" ] || fail "\`$kubeconfig\` exists, but \`$client\` was not found"
-  return 1
-}
-ask_api() { # sets out, with warnings and errors
-  set -- --request-timeout="${limit}s" "$@"
-  if [ "$brand" = k3s ]; then set -- kubectl "$@"; else set -- --kubeconfig "$kubeconfig" "$@"; fi
-  out=$("$client" "$@" 2>&1)
-}
-api_failed() { fail "kubectl: ${out##*"$NL"}"; }
-# One line for each object: the word $1, then the fields $2 with TABs between them. The rest are words of `kubectl get`.
-kube_list() {
-  row=$1
-  for field in $2; do row="$row{\"\\t\"}{$field}"; done
-  kind=$1
-  shift 2
-  ask_api get "$@" -o "jsonpath={range .items[*]}$row{\"\\n\"}{end}" || api_failed
-  say "$out" | sed -n "/^$kind$TAB/p"
 }
 # Runs on the node itself. Prints the unit's invocation ID, which is empty if it is not running.
 kube_started() {
@@ -60,14 +37,17 @@ kube_proxy() {
 kube_restart() {
   if [ "$(kube_started)" = "started $1" ] && systemctl is-active -q "$unit"; then
     open_node "$unit"
-    heirs=$(members 2>/dev/null | sed -n 's,.* other voter https://\[*\([0-9a-f.:]*\)]*:[0-9].*,\1,p') state=''
+    heirs=$(members 2>/dev/null | sed -n 's,.* other voter https://\[*\([0-9a-f.:]*\)]*:[0-9].*,\1,p')
+    # shellcheck disable=SC2086 # one word for each address
     out=$({ [ -z "$heirs" ] || etcd_hand_over $heirs; } && systemctl restart --no-block "$unit" 2>&1) || fail "$out"
   fi
   kube_started
 }
 # Resets the connections to this node's API server at address $1, and counts them. It needs a kernel with CONFIG_INET_DIAG_DESTROY.
 kube_disconnect() {
-  ! say "$1" | grep -Evqx '[1-9][0-9]*(\.[0-9]+){3}|[23f][0-9a-f]{3}(:[0-9a-f]{0,4}){2,7}' && [ "$1" = "${1%"$NL"*}" ] || usage "expected an address, found \`$1\`"
+  if say "$1" | grep -Evqx '[1-9][0-9]*(\.[0-9]+){3}|[23f][0-9a-f]{3}(:[0-9a-f]{0,4}){2,7}' || [ "$1" != "${1%"$NL"*}" ]; then
+    usage "expected an address, found \`$1\`"
+  fi
   open_node "$unit"
   port=$({ say 6443 && manifest_flag kube-apiserver secure-port && stated https-listen-port https-listen-port; } | grep -Ex '[1-9][0-9]*' | tail -n 1)
   say "closed $(ss -HKtn state established src "$(with_port "$1" "$port")" 2>/dev/null | grep -c .)"
@@ -119,39 +99,4 @@ kube_uncordon() {
   say uncordoned
 }
 
-# Puts these networks into `externalNodesList` of Calico's default FelixConfiguration, and of each that overrides that list. An annotation
-# has those that were not there, so that a call without networks takes out only them.
-kube_admit() {
-  local word resource rows name version listed added
-  for word; do
-    case $word in *[!0-9./]*) word='' ;; esac
-    say "$word" | grep -Eqx '[0-9]{1,3}(\.[0-9]{1,3}){3}/[0-9]{1,2}' || usage "expected IPv4 networks, found \`$*\`"
-  done
-  for resource in felixconfigurations.crd.projectcalico.org felixconfigurations.projectcalico.org ''; do
-    [ -n "$resource" ] || { say no-felix && return; }
-    ask_api get "$resource" -o 'jsonpath={range .items[*]}felix|{.metadata.name}|{.metadata.resourceVersion}|{.spec.externalNodesList[*]}|{.metadata.annotations.pointsman/admitted}{"\n"}{end}' && break
-    case $out in *"doesn't have a resource type"*) ;; *) api_failed ;; esac
-  done
-  rows=$(say "$out" | grep '^felix|') || { say no-felix && return; }
-  while IFS='|' read -r word name version listed added; do
-    if [ "$name" = default ] || [ -n "$listed$added" ]; then
-      ask_api patch "$resource" "$name" --type=merge -p "$(admit_patch "$version" "$listed" "$added" "$*")" </dev/null || api_failed
-    fi
-  done <<END
-$rows
-END
-  say admitted
-}
-# admit_patch VERSION LISTED ADDED WANTED: with the version, the API refuses it if the object has changed since it was read.
-admit_patch() {
-  LISTED=$2 ADDED=$3 WANTED=$4 awk -v version="$1" '
-    function put(network) { has[network] = 1; list = list (list == "" ? "" : ",") "\"" network "\"" }
-    BEGIN {
-      count = split(ENVIRON["LISTED"], words, " ")
-      for (i = 1; i <= count; i++) if (!index(" " ENVIRON["ADDED"] " ", " " words[i] " ")) put(words[i])
-      count = split(ENVIRON["WANTED"], words, " ")
-      for (i = 1; i <= count; i++) if (!(words[i] in has)) { put(words[i]); added = added (added == "" ? "" : " ") words[i] }
-      printf "{\"metadata\":{\"resourceVersion\":\"%s\",\"annotations\":{\"pointsman/admitted\":%s}},", version, (added == "" ? "null" : "\"" added "\"")
-      printf "\"spec\":{\"externalNodesList\":%s}}", (list == "" ? "null" : "[" list "]")
-    }'
-}
+kube "$@"

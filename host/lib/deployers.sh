@@ -1,7 +1,7 @@
 # shellcheck shell=dash
-# shellcheck disable=SC2034,SC2154 # the parts of the program share the variables that 0-start.sh lists
-
-# --- what k3s and RKE2 deploy by themselves, and would deploy again over a change
+# What k3s and RKE2 deploy by themselves, and would deploy again over a change.
+. lib/kubectl.sh
+. lib/node.sh
 
 # kube RUN UNIT deployers RESOURCE: prints `object NAMESPACE NAME OWNER-KIND OWNER RELEASE-NAMESPACE RELEASE` for each object. The owner is
 # the one that wrangler notes (pkg/apply/desiredset_apply.go), and the release is Helm's.

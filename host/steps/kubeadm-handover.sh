@@ -1,15 +1,29 @@
 # shellcheck shell=dash
-# shellcheck disable=SC2034,SC2154 # the parts of the program share the variables that 0-start.sh lists
-
-# --- kube-vip as a static pod of kubeadm: handing its addresses to another server
+# kubeadm-handover: stops kube-vip until the record's commands have run. On SIGTERM it releases its Leases, so the
+# others need not wait for them to expire (pkg/election/election.go). A rollback never fails here.
+. 4-commands.sh
+. 4-virtual-addresses.sh
+. 6-boot.sh
+. 6-guarded.sh
+. 6-restore.sh
+. lib/kubeadm-step.sh
+. lib/containers.sh
 
 # The kubelet ignores a manifest whose name starts with a dot, and stops its pod.
 TURNED_OFF=.pointsman-off.
 # A watch through the former holder is silent. Its client pings after 30 s, and gives up 15 s later (apimachinery, pkg/util/net/http.go).
 RECONNECT_TIME=47
 
-# kubeadm-handover: stops kube-vip until the record's commands have run. On SIGTERM it releases its Leases, so the
-# others need not wait for them to expire (pkg/election/election.go). A rollback never fails here.
+check_step() {
+  [ $# = 0 ] || reject_line
+  mark_node
+}
+run_step() {
+  read -r boot </proc/sys/kernel/random/boot_id
+  scope_of
+  open_kubeadm "$@"
+  kubeadm_handover
+}
 kubeadm_handover() {
   if [ "$state" = reverting ] && [ ! -e "$R/handed-over" ]; then return 0; fi
   # One without the control plane reaches the API through the virtual IP, so it goes first (pkg/manager/manager.go).
@@ -136,9 +150,8 @@ kube_vip_addresses() { # MANIFEST
   own_api --request-timeout 3s get services -A -o 'jsonpath={.items[*].status.loadBalancer.ingress[*].ip}' 2>/dev/null
 }
 # Puts back what `kubeadm-handover` has turned off. A manifest that was written meanwhile stays, and the record keeps the old one.
-turn_on_kube_vips() {
+end_step() {
   local folder="$KUBE/manifests" manifest
-  [ -e "$R/kube-vip-off" ] || return 0
   names "$folder" "$TURNED_OFF" | while IFS= read -r manifest; do
     if [ -e "$folder/$manifest" ]; then
       mv -f "$folder/$TURNED_OFF$manifest" "$R/replaced-$manifest" || exit
@@ -149,3 +162,5 @@ turn_on_kube_vips() {
   write_out "$folder"
   rm -f "$R/kube-vip-off" 2>/dev/null || :
 }
+
+start_step "$@"
