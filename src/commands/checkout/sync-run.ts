@@ -57,6 +57,7 @@ export async function syncRun(
   try {
     const opened = openRun(runId, options);
     if (!opened.ok || (options.sync !== true && (await isOfReplica(opened.value)))) return "";
+    context.note("Reading the hosts for a new snapshot.\n");
     const request = { ...opened.value, writes: options.writes };
     return renderSync(request, await syncCheckout(request), command, context.style);
   } catch (error) {

@@ -1,5 +1,6 @@
 import { askHost } from "../kubernetes/ask-cluster.js";
 import { note, type RunContext } from "../rounds/context.js";
+import { waitUntil } from "../rounds/wait-until.js";
 import { type BatchSide, onlyAt } from "../terms/cluster-batch.js";
 import { say } from "./messages.js";
 
@@ -30,6 +31,9 @@ export async function disconnectApiClients(
     const count = answer.ok ? Number(/^closed (\d+)/m.exec(answer.value)?.[1] ?? 0) : 0;
     if (count === 0) continue;
     await note(run, "disconnected", say.disconnected(address, count));
-    await run.ports.clock.sleep(RECONNECT_MS);
+    await waitUntil(run, run.ports.clock.monotonicMs() + RECONNECT_MS, {
+      for: say.reconnecting(),
+      endedBy: [],
+    });
   }
 }

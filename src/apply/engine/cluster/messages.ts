@@ -41,6 +41,8 @@ export const say = {
     `The run waits for ${plural(open.length, "connection")} on addresses that it removes next. Make the programs reconnect, or close the connections: ${few(open.map(closeConnection))}. To roll back instead, run \`pointsman abort\``,
   disconnected: (address: string, count: number): string =>
     `Reset ${plural(count, "connection")} to the API at \`${address}\`, which is about to be removed`,
+  reconnecting: (): string => "for the API's clients to connect again",
+  felixRestarts: (): string => "for Calico's Felix to restart with its new settings",
   admitted: (networks: readonly string[]): string => `Asked Calico to accept IPIP from ${quoted(networks)}`,
   notAdmitted: (why: string): string =>
     `Calico's \`externalNodesList\` could not be set, so pods would lose the nodes that move. ${why}`,

@@ -1,6 +1,7 @@
 import { askCluster } from "../kubernetes/ask-cluster.js";
 import { note, type RunContext } from "../rounds/context.js";
 import { keepTrying, type RetryWay } from "../rounds/keep-trying.js";
+import { waitUntil } from "../rounds/wait-until.js";
 import { FELIX_RESTART_SECONDS, listAdmitting } from "../terms/cluster-batch.js";
 import { say } from "./messages.js";
 
@@ -46,7 +47,9 @@ async function setSources(run: RunContext, way: RetryWay, isOpen: boolean): Prom
       way === "back" ? Math.min(BACK_SECONDS, run.program.policy.healthTimeoutSeconds) : undefined;
     const answer = await keepTrying(run, way, () => askCluster(run, batch, words), seconds);
     if (!answer.ok) return answer.error;
-    if (!/^no-felix$/m.test(answer.value)) await run.ports.clock.sleep(FELIX_RESTART_SECONDS * 1000);
+    const restartedMs = run.ports.clock.monotonicMs() + FELIX_RESTART_SECONDS * 1000;
+    if (!/^no-felix$/m.test(answer.value))
+      await waitUntil(run, restartedMs, { for: say.felixRestarts(), endedBy: [] });
     else if (isOpen) await note(run, "sources-left", say.noFelix());
   }
   return null;
