@@ -214,7 +214,7 @@ describe("A change file with files", () => {
       One host goes first, under the rollback timer. If a test fails, every host is rolled back.
       Not fixed by this plan: 1 existing error (next-hop-does-not-forward). See \`pointsman check\`.
 
-      The run takes about 5 min, 2 min of it for checks.
+      The run takes about 2 min.
 
       Phases 1 to 5 of 5, guarded: a1; then a2, a3; then s1; then s2; then s3
         a1, a2, a3, s1, s2, s3: /etc/x (new, or replaced in full, mode 0600)

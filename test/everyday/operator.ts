@@ -11,7 +11,7 @@ export interface Job {
   readonly isLasting?: true;
 }
 
-/** Waits for nobody, and skips the two minutes of log watching. */
+/** Waits for nobody, and reads no logs. */
 export const APPLY = "pointsman apply plan.json --yes --guarded --log-watch 0";
 
 /** A user of Pointsman during one job. */

@@ -7,7 +7,7 @@ import { afterAll, beforeAll, beforeEach, expect } from "vitest";
 import type { Site } from "../everyday/site.js";
 import { buildPointsman } from "../repository/built.js";
 
-/** Applies the saved plan, without the two minutes of log watching. */
+/** Applies the saved plan, without reading the logs. */
 export const APPLY = "pointsman apply plan.json --yes --guarded --log-watch 0";
 
 export const ROLLBACK = "pointsman rollback --yes";

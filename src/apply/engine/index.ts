@@ -26,6 +26,7 @@
 
 export { batchesAfterRollback } from "./cluster/restart-again.js";
 export { contradictions } from "./compare-with-hosts.js";
+export { LONGEST_WATCH_SECONDS } from "./gates/heartbeats.js";
 export { HostClient, type HostClientOptions } from "./host-client/host-client.js";
 export { tryArming } from "./host-client/subcommands.js";
 export { hashOf, renderEntry, sealEntry } from "./journal/chain.js";
@@ -66,6 +67,7 @@ export type {
   MeasureCells,
   MeasureHealth,
   ProgramFile,
+  PodBeat,
   RenewalWatch,
   RunControl,
   RunHooks,

@@ -24,6 +24,7 @@ import { askHeartbeats } from "./health/heartbeats.js";
 import { commandHooks, HOOK_SECONDS } from "./hooks/command-hooks.js";
 import { Webhook } from "./hooks/webhook.js";
 import type { OpenedHosts } from "./ports/opened-hosts.js";
+import { findStarted } from "./program/time-limits.js";
 import { healthWith, watchQuorums } from "./quorums/watch-quorums.js";
 import { receiveRequests } from "./received-control.js";
 import { watchRenewals } from "./renewals/renewal-ports.js";
@@ -143,7 +144,7 @@ function portsOf(run: ReadyRun, surroundings: RunSurroundings, ended: AbortSigna
     measure: hosts.measure,
     lostLogins,
     health: healthWith(quorums, healthFor(program, health.measure)),
-    heartbeats: () => askHeartbeats(sessionOf, run.clusters, run.baseline),
+    heartbeats: (options) => askHeartbeats({ ...run, sessionOf, started: findStarted(program) }, options),
     ...(quorums && { quorums }),
     clock: surroundings.clock,
     control: receiveRequests(surroundings.control, { folder, journal, clock: surroundings.clock, ended }),

@@ -1,5 +1,12 @@
-import { isMove, type RunProgram, rebootSecondsOf, servicesSeconds } from "#apply/engine/index.js";
+import {
+  isMove,
+  LONGEST_WATCH_SECONDS,
+  type RunProgram,
+  rebootSecondsOf,
+  servicesSeconds,
+} from "#apply/engine/index.js";
 import { err, type Failure, ok, type Result } from "#model/index.js";
+import { NODE_MONITOR_SECONDS } from "#plan/story/index.js";
 import { isWithin, parseWindow } from "./hooks/maintenance-window.js";
 import { say } from "./messages.js";
 
@@ -8,7 +15,14 @@ import { say } from "./messages.js";
  * starting services, health and logs. Under `rolling-stop`, services are stopped for each phase and the cluster is awaited after each.
  * So it is after each move of a node, and after each trial boot. The operator's response time is not included.
  */
-export function longestSeconds({ phases, services, strategy, policy, boots = [] }: RunProgram): number {
+export function longestSeconds({
+  phases,
+  services,
+  strategy,
+  policy,
+  boots = [],
+  unseenHarm,
+}: RunProgram): number {
   const matrix = Math.max(0, ...phases.map(({ gate }) => gate.timeoutSeconds));
   const restartBatches = strategy === "rolling-stop" ? phases.length : 0;
   const standstills = services.length === 0 ? 0 : Math.max(1, restartBatches);
@@ -19,7 +33,8 @@ export function longestSeconds({ phases, services, strategy, policy, boots = [] 
     standstills * 2 * servicesSeconds(policy) +
     (restartBatches + moves + 1) * policy.healthTimeoutSeconds +
     boots.length * (rebootSecondsOf(policy) + policy.healthTimeoutSeconds) +
-    policy.logWatchSeconds
+    (unseenHarm === undefined ? 0 : NODE_MONITOR_SECONDS) +
+    (policy.readsLogs ? LONGEST_WATCH_SECONDS : policy.logWatchSeconds)
   );
 }
 

@@ -54,7 +54,7 @@ export function consent({
     progress.expect(stages);
     const unseen = isShown ? null : plan;
     sayChanges(unseen, watch, style);
-    for (const line of describeChecks(checks, style, program.light !== undefined)) progress.say(line);
+    for (const line of describeChecks(checks, style, program.isOfRoutes)) progress.say(line);
     sayVerdict(unseen, watch);
     sayRisks(program, watch);
     if (isGiven) return true;

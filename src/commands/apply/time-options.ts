@@ -57,7 +57,7 @@ const TIMES = [
     "logWatchSeconds",
     0,
     "how long to watch the logs afterwards; 0 to skip",
-    "120; for most changes of routes, only if they show errors",
+    "only while they show errors",
   ],
 ] as const satisfies readonly Time[];
 

@@ -75,7 +75,6 @@ export { isDelivered, isLost, type RatedChange } from "./rate-flows.js";
 export { familiesOf, isExplained, type MeasuredFlow, rateMeasured, rateNetwork } from "./rate-measured.js";
 export { findOtherTreatment } from "./reach/any-path.js";
 export { type FlowReach, findReach } from "./reach/find-reach.js";
-export { leadsAlike } from "./reach/ways.js";
 export { isOfCluster, LOWER_PODS_FIRST } from "./refuse-for-cluster.js";
 export { findRetiredFlows } from "./retired-routers.js";
 export { describeBackProblem, evaluateRollback } from "./rollback.js";

@@ -1,11 +1,11 @@
 import { groupBy } from "#model/index.js";
-import { isLightChange, SETTLE_SECONDS, shortenSettling } from "./light-change.js";
 import type { PhaseEffects } from "./phase-effects.js";
 import type { Restart } from "./restarts.js";
 import type { SteppedPlan } from "./stepped-plan.js";
+import { findUnseenHarm } from "./unseen-harm.js";
 
-/** How long `apply` watches a cluster's logs after the last phase, by default. */
-export const LOG_WATCH_SECONDS = 120;
+/** How long a gate lets the network settle, if its phase sets off something that ends in its own time. */
+export const SETTLE_SECONDS = 5;
 
 /**
  * How long a node stays `Ready` after it is cut off: kube-controller-manager's `node-monitor-grace-period` is 40 s (50 s in newer
@@ -18,8 +18,13 @@ const USUAL = {
   /** Logins, the proof, the pre-flight checks and the first measurement. */
   start: 8,
   startPerHost: 0.4,
-  /** Starting the timers, running the commands, and confirming. */
-  phase: 3,
+  /** Surveying a cluster and its workloads, and its health checks before and after the phases. */
+  cluster: 8,
+  /** The last measurement, the audit and the new snapshot. */
+  end: 4,
+  endPerHost: 0.3,
+  /** Starting the timers, running the commands, a gate that need not settle, and confirming. */
+  phase: 4,
   phasePerHost: 0.15,
   /** A reload, and reading the host afterwards. */
   activation: 8,
@@ -42,22 +47,21 @@ const RESTART_SECONDS: Readonly<Record<Restart["kind"], number>> = {
 
 /** Returns the estimate for each phase of a plan, in seconds. */
 export function buildEstimate(plan: SteppedPlan): (phase: PhaseEffects) => number {
-  const isLight = isLightChange(plan);
   const always = USUAL.phase + USUAL.phasePerHost * countHosts(plan);
   const soaks = plan.clusters.length > 0 && (plan.guarded?.batches.length ?? 0) > 1;
-  return ({ number, guarded, restarts, stopped }) => {
-    const settling = plan.phases[number - 1]?.gate?.settleSeconds ?? SETTLE_SECONDS;
+  return ({ number, guarded, restarts, stopped, interruptions }) => {
+    const settles = guarded.length + restarts.length + stopped.length + interruptions.length > 0;
     const startsNodes =
       stopped.length > 0 && (plan.strategy !== "full-stop" || number === plan.phases.length);
     return (
       always +
-      (isLight ? shortenSettling(settling) : settling) +
+      (settles ? (plan.phases[number - 1]?.gate?.settleSeconds ?? SETTLE_SECONDS) : 0) +
       longestRestarts(restarts) +
       (restarts.length > 0 ? followingSecondsOf(plan, number) : 0) +
       handOverSecondsOf(plan, number) +
       (startsNodes ? USUAL.stop : 0) +
       (guarded.length > 0 ? USUAL.activation : 0) +
-      (soaks && number === plan.phases.length + 1 ? NODE_MONITOR_SECONDS : 0)
+      (soaks && number === plan.phases.length + 1 ? USUAL.heartbeat : 0)
     );
   };
 }
@@ -80,19 +84,23 @@ function handOverSecondsOf({ gaps = [], phases }: SteppedPlan, number: number): 
   return handsOver && number <= phases.length ? USUAL.handOver : 0;
 }
 
-/** About how long `apply` takes with its default options, and how much of that is spent on checks before and after the stages. */
+/** About how long all of `apply` takes with its default options, and how much of that is spent on checks before and after the stages. */
 export function estimateRun(
   plan: SteppedPlan,
   stages: readonly { readonly seconds: number }[],
 ): { readonly seconds: number; readonly checkSeconds: number } {
-  const checkSeconds = USUAL.start + USUAL.startPerHost * countHosts(plan) + finalWaitOf(plan);
+  const checkSeconds =
+    USUAL.start +
+    USUAL.end +
+    (USUAL.startPerHost + USUAL.endPerHost) * countHosts(plan) +
+    clusterSecondsOf(plan);
   return { seconds: stages.reduce((sum, { seconds }) => sum + seconds, checkSeconds), checkSeconds };
 }
 
-function finalWaitOf(plan: SteppedPlan): number {
-  if (plan.clusters.length === 0) return 0;
-  if (plan.fix !== undefined) return NODE_MONITOR_SECONDS;
-  return isLightChange(plan) ? USUAL.heartbeat : LOG_WATCH_SECONDS;
+/** A fix waits for no node. */
+function clusterSecondsOf(plan: SteppedPlan): number {
+  if (plan.clusters.length === 0 || plan.fix !== undefined) return 0;
+  return USUAL.cluster + USUAL.heartbeat + (findUnseenHarm(plan) === null ? 0 : NODE_MONITOR_SECONDS);
 }
 
 function countHosts({ ends }: SteppedPlan): number {

@@ -6,10 +6,10 @@
  * Law: all of it is derived from a plan file and none is stored, so plans of older releases have it too.
  */
 
-export { estimateRun, LOG_WATCH_SECONDS, NODE_MONITOR_SECONDS } from "./duration.js";
+export { estimateRun, NODE_MONITOR_SECONDS, SETTLE_SECONDS } from "./duration.js";
 export { findStages, type NamedStage } from "./find-stages.js";
 export { cutsNodeLink, type HolderLoss, listHolderLosses } from "./holder-losses.js";
-export { isLightChange, SETTLE_SECONDS, shortenSettling } from "./light-change.js";
 export { findEffects, type Interruption, type PhaseEffects } from "./phase-effects.js";
 export { findRecreatedPods } from "./recreated-pods.js";
 export { listPhases } from "./stepped-plan.js";
+export { findUnseenHarm } from "./unseen-harm.js";

@@ -11,7 +11,7 @@ import {
   step,
 } from "../../../../test/rollout/scene-parts.js";
 import { say } from "./messages.js";
-import { findObstacle } from "./preconditions.js";
+import { findObstacle, findSilentNode } from "./preconditions.js";
 
 const turns = [batch([move("h1")])];
 const STATED = { node: ["unit active\nnode-ip 10.0.0.1"] };
@@ -33,10 +33,6 @@ scenes(
     "needs them before a full stop too": [
       { phases: [{}], program: { starts: turns }, answers: { node: [DOWN] } },
       { result: SILENT },
-    ],
-    "waits 30 s for a heartbeat": [
-      { answers: { nodes: [alive(1)] } },
-      { result: say.notWhole(["Node `h1` has not renewed its Lease yet; gave up after 30 s"]) },
     ],
     "notes the pods that use a node's address": [
       { answers: { nodes: [alive(1), alive(2)], pods: [pod("a", { hostNetwork: "true" }) + pod("b")] } },
@@ -73,5 +69,18 @@ scenes(
       { phases: KUBEADM, answers: { movable: [REFUSED] } },
       { result: say.unmovable(H2, "no") },
     ],
+  },
+);
+
+scenes(
+  "The wait for Leases before a run with restarts",
+  async (run) => (await findObstacle(run)) ?? (await run.ports.clock.sleep(7000)) ?? findSilentNode(run),
+  { phases: [{}, { turns }] },
+  {
+    "lasts 30 s at most": [
+      { answers: { nodes: [alive(1)] } },
+      { result: say.notWhole(["Node `h1` has not renewed its Lease yet; gave up after 30 s"]), seconds: 37 },
+    ],
+    "counts a renewal during other work": [{ answers: { nodes: [alive(1), alive(2)] } }, { seconds: 7 }],
   },
 );

@@ -18,28 +18,53 @@ export interface ClusterObstacle {
 /** A kubelet renews its Lease every 10 s. */
 const HEARTBEATS_SECONDS = 30;
 
-/** Checks the cluster preconditions of a run with restarts, before anything changes. Returns null if all are met or nothing restarts. */
+/**
+ * Checks the cluster preconditions of a run with restarts, before anything changes. Returns null if all are met or nothing restarts. The
+ * Leases are left to `findSilentNode`, so that other work can be done until they are renewed.
+ */
 export async function findObstacle(run: RunContext): Promise<ClusterObstacle | null> {
-  const { phases, starts } = run.program;
   const unmovable = await findUnmovable(run);
   if (unmovable !== null) return unmovable;
-  const batches = starts ?? phases.flatMap(({ turns = [] }) => turns);
-  for (const restartBatch of starts ?? phases.find(({ turns }) => turns !== undefined)?.turns ?? []) {
-    const whole = { ...restartBatch, restarts: firstRestarts(batches, restartBatch) };
+  const batches = listBatches(run.program);
+  for (const whole of listClusters(run.program)) {
     const wrong = await inspectMembers(run, whole, "before");
     if (wrong.length > 0) return say.notWhole(wrong);
-    const unready = await waitForAll(
-      run,
-      "forward",
-      () => inspectNodes(run, whole, "before"),
-      HEARTBEATS_SECONDS,
-    );
-    if (unready !== null) return say.notWhole([unready]);
-    await noteOriginalPods(run, { ...restartBatch, restarts: restartsOf(batches, restartBatch) });
+    const unready = await awaitNodes(run, whole, false);
+    if (unready !== null) return unready;
+    await noteOriginalPods(run, { ...whole, restarts: restartsOf(batches, whole) });
   }
   const moves = batches.flatMap(({ restarts }) => restarts).filter(isMove);
   const found = await Promise.all(moves.map((move) => findStatedAddress(run, move)));
   return found.find((obstacle) => obstacle !== null) ?? null;
+}
+
+/** Returns null once each node that restarts in the run has renewed its Lease since `findObstacle`. */
+export async function findSilentNode(run: RunContext): Promise<ClusterObstacle | null> {
+  for (const whole of listClusters(run.program)) {
+    const silent = await awaitNodes(run, whole, true);
+    if (silent !== null) return silent;
+  }
+  return null;
+}
+
+async function awaitNodes(
+  run: RunContext,
+  whole: ClusterBatch,
+  needsHeartbeat: boolean,
+): Promise<ClusterObstacle | null> {
+  const inspect = () => inspectNodes(run, whole, "before", needsHeartbeat);
+  const unready = await waitForAll(run, "forward", inspect, HEARTBEATS_SECONDS);
+  return unready === null ? null : say.notWhole([unready]);
+}
+
+function listBatches({ phases, starts }: RunProgram): readonly ClusterBatch[] {
+  return starts ?? phases.flatMap(({ turns = [] }) => turns);
+}
+
+/** One batch for each cluster, with all its nodes that restart. */
+function listClusters(program: RunProgram): readonly ClusterBatch[] {
+  const first = program.starts ?? program.phases.find(({ turns }) => turns !== undefined)?.turns ?? [];
+  return first.map((batch) => ({ ...batch, restarts: firstRestarts(listBatches(program), batch) }));
 }
 
 /** The plan knows none of kubeadm's files, so each node checks its own. */

@@ -92,8 +92,8 @@ scenes(
       {},
       { result: DONE, story: "health, health, probe m1, quorum, final-matrix, unclaim, end done" },
     ],
-    "repeats the last gate's measurement after a light change": [
-      { program: { light: { endsWatchEarly: true } } },
+    "repeats the last gate's measurement after a change of routes": [
+      { program: { isOfRoutes: true } },
       { result: DONE, story: expect.stringContaining("probe m1 repeated") },
     ],
     "rolls back if services do not start": [

@@ -1,7 +1,8 @@
 import { closeAudit, openAudit } from "../audit/close-audit.js";
 import { settleAfterStop } from "../cluster/after-stop.js";
-import { findObstacle } from "../cluster/preconditions.js";
+import { findObstacle, findSilentNode } from "../cluster/preconditions.js";
 import { restoreSources } from "../cluster/tunnel-sources.js";
+import { forgetNeighbours } from "../gates/forget-neighbours.js";
 import { expectedBefore } from "../gates/gate.js";
 import { awaitLastingHealth, inspectHealth } from "../gates/health.js";
 import { agreeOnce, type GateAnswer, patienceOf, type SingleAsk } from "../gates/measure.js";
@@ -36,6 +37,8 @@ export async function beginForward(run: RunContext): Promise<RunOutcome> {
   if (disagreement !== null) return refuseRun(run, disagreement, messages.baselineHint());
   const open = await clearForeignRecords(run);
   if (open !== null) return refuseRun(run, open, messages.foreignHint());
+  const silent = await findSilentNode(run);
+  if (silent !== null) return refuseRun(run, silent.why, silent.hint);
   const unprepared = (await prepareBoots(run)) ?? (await openAudit(run));
   if (unprepared !== null) return refuseRun(run, unprepared, messages.nothingChangedHint());
   return goForward(run, 1);
@@ -49,14 +52,14 @@ async function measureBaseline(run: RunContext): Promise<string | null> {
 }
 
 /**
- * While no services are stopped, etcd must have quorum. In a light change, the pre-flight check or the last gate has just measured the
+ * While no services are stopped, etcd must have quorum. If only routes change, the pre-flight check or the last gate has just measured the
  * same cells, and nothing has started since.
  */
 function measureWhole(
   run: RunContext,
   ask: Pick<SingleAsk, "phase" | "cells" | "withinSeconds">,
 ): Promise<GateAnswer> {
-  const isRepeated = run.program.light !== undefined;
+  const isRepeated = run.program.isOfRoutes === true;
   return agreeOnce(run, { ...ask, isRepeated, withQuorum: true, endsOnAbort: true });
 }
 
@@ -91,9 +94,10 @@ async function finish(run: RunContext): Promise<Halt | null> {
   await restoreSources(run, "forward");
   const unbootable = await tryBoots(run);
   if (unbootable !== null) return unbootable;
+  const last = run.program.phases.at(-1);
+  if (last !== undefined && rulesOfRun(run.program).resolvesAfresh) await forgetNeighbours(run, last);
   const ill = await awaitLastingHealth(run);
   if (ill !== null) return halt(ill);
-  const last = run.program.phases.at(-1);
   const cells = last?.expected ?? expectedBefore(run, 1);
   const withinSeconds = patienceOf(last);
   const answer = await measureWhole(run, { phase: last?.number ?? 0, cells, withinSeconds });

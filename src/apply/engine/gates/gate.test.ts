@@ -122,6 +122,7 @@ const CHECKED = [
   },
 ];
 const ports = { learn: async (_: RunPhase, hasPassed: boolean) => ({ faults: [`learnt ${hasPassed}`] }) };
+const beat = (renewal: string) => ({ renewals: new Map([["n1", renewal]]), pods: new Map(), starting: [] });
 const lag = (lagSeconds: number) => ({ kind: "healthy", lagSeconds }) as const;
 
 scenes(
@@ -159,6 +160,14 @@ scenes(
     ],
     "watches the first host for the cluster's lag": [{ health: [lag(10)] }, { seconds: 10 }],
     "watches for at most half of the time left": [{ health: [lag(100)] }, { seconds: 25 }],
+    "watches it only until its heartbeats": [
+      { health: [lag(60)], heartbeats: [beat("a"), beat("b")] },
+      { seconds: 1, story: "probe m1, quorum, health, health, probe m1, quorum, health, gate 1 passed" },
+    ],
+    "gives a silent node that lag": [
+      { health: [lag(20), lag(20), ILL], heartbeats: [beat("a")] },
+      { result: failed("The cluster is not healthy: ill"), seconds: 25 },
+    ],
     "adds that watch to its timeout": [
       { phases: [{ ...FIRST, gate: gate(5) }, FIRST], health: [lag(10)], probes: ["delivered", "lost"] },
       { result: failed(UNREACHED), seconds: 15 },

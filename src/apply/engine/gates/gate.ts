@@ -25,7 +25,8 @@ import type { RunPhase } from "../terms/run-program.js";
 import { rulesOfPhase } from "../terms/run-rules.js";
 import { messages } from "../wording/messages.js";
 import { blameSwitch } from "./blame-switch.js";
-import { explainFailure, findSoakSeconds, forgetNeighbours, inspectGuarded } from "./guarded.js";
+import { forgetNeighbours } from "./forget-neighbours.js";
+import { explainFailure, inspectGuarded, watchFirstHost } from "./guarded.js";
 import { keepEvidenceOnce } from "./keep-evidence.js";
 import { watchFailures } from "./lasting-failures.js";
 import { type GateAnswer, passGate } from "./measure.js";
@@ -87,7 +88,7 @@ function recordMeasured(run: RunContext, trial: RoundTrial, answer: GateAnswer):
 /** The hosts' real state is read even after a failure, because it may show the cause. */
 async function gateGuarded(run: RunContext, trial: RoundTrial): Promise<Halt | null> {
   const { phase } = trial;
-  await forgetNeighbours(run, phase);
+  await forgetNeighbours(run, phase, phase.steps);
   const measured = await measure(run, trial, phase.gate);
   const learnt = isAborted(run) ? undefined : await run.ports.learn?.(phase, measured.passed);
   const { faults = [], warnings = [] } = learnt ?? {};
@@ -96,11 +97,9 @@ async function gateGuarded(run: RunContext, trial: RoundTrial): Promise<Halt | n
     return recordGate(run, trial, { passed: false, what: [...faults, ...explainFailure(phase, measured)] });
   const lost = [...(await findRenewalFaults(run, trial, faults.length === 0)), ...faults];
   if (lost.length > 0) return recordGate(run, trial, { passed: false, what: lost });
-  const soakSeconds = await findSoakSeconds(run, phase);
-  if (soakSeconds === 0) return recordGate(run, trial, measured);
-  const settleSeconds = Math.min(soakSeconds, secondsLeft(run, trial) / 2);
-  const gate = { consecutive: 1, settleSeconds, timeoutSeconds: settleSeconds + phase.gate.timeoutSeconds };
-  return gateOnce(run, { ...trial, phase: { ...phase, gate } }, gate);
+  return (await watchFirstHost(run, phase, secondsLeft(run, trial) / 2))
+    ? gateOnce(run, trial, { consecutive: 1, settleSeconds: 0 })
+    : recordGate(run, trial, measured);
 }
 
 function measure(run: RunContext, trial: RoundTrial, often: Agreement): Promise<GateAnswer> {

@@ -2,10 +2,12 @@ import { runChecks } from "../host-client/subcommands.js";
 import type { RunContext } from "../rounds/context.js";
 import { askEach } from "../rounds/round.js";
 import type { RoundTrial } from "../rounds/trial.js";
+import { waitUntil } from "../rounds/wait-until.js";
 import type { RunPhase } from "../terms/run-program.js";
 import { rulesOfPhase } from "../terms/run-rules.js";
 import { messages } from "../wording/messages.js";
 import { findIllness } from "./health.js";
+import { awaitHeartbeats } from "./heartbeats.js";
 import type { GateAnswer } from "./measure.js";
 
 /** What the gate of a guarded phase requires besides its probes: a cluster that is as healthy as before, and the operator's checks. */
@@ -41,22 +43,26 @@ export function explainFailure(
 }
 
 /**
- * How long the first host of a guarded change must stay healthy before others follow: Kubernetes keeps reporting a broken node as
- * Ready for a while. 0 for every other phase, which the end of the run covers.
+ * Watches the first host of a guarded change before others follow, because Kubernetes keeps reporting a broken node as Ready for a while.
+ * The end of the run covers every other phase.
+ *
+ * @returns whether the gate must run again.
  */
-export async function findSoakSeconds(run: RunContext, phase: RunPhase): Promise<number> {
-  if (!rulesOfPhase(run.program, phase).soaks) return 0;
-  const reading = await run.ports.health("all");
-  // Any other reading is newer than the gate that has passed, so that gate must run again.
-  return reading.kind === "healthy" ? (reading.lagSeconds ?? 0) : phase.gate.settleSeconds;
-}
-
-/**
- * Cached neighbours and path MTUs would keep traffic to a broken host going for longer than the gate lasts. The changed hosts keep their
- * caches, because their ARP requests would refill those of the others. A host that does not answer is left to the gate.
- */
-export async function forgetNeighbours(run: RunContext, { steps, expected }: RunPhase): Promise<void> {
-  const senders = new Set(expected.map(({ from }) => from));
-  for (const { host } of steps) senders.delete(host);
-  await askEach(run, [...senders], ({ client }) => client.tell(["flush"]));
+export async function watchFirstHost(
+  run: RunContext,
+  phase: RunPhase,
+  mostSeconds: number,
+): Promise<boolean> {
+  const { clock, health } = run.ports;
+  if (!rulesOfPhase(run.program, phase).soaks) return false;
+  const startedMs = clock.monotonicMs();
+  const reading = await health("all");
+  if (reading.kind === "healthy" && reading.lagSeconds === undefined) return false;
+  // Any other reading is newer than the gate that has passed.
+  const seconds = (reading.kind === "healthy" ? reading.lagSeconds : undefined) ?? phase.gate.settleSeconds;
+  if ((await awaitHeartbeats(run, mostSeconds)) !== "seen")
+    await waitUntil(run, startedMs + Math.min(seconds, mostSeconds) * 1000, {
+      for: messages.outlastingLag(),
+    });
+  return true;
 }

@@ -102,73 +102,31 @@ scenes(
   },
 );
 
-const beat = (renewals: string, failed: Record<string, number> = {}, probeSeconds = 2): Heartbeats => ({
-  renewals: [...renewals],
-  failedProbes: new Map(Object.entries(failed)),
-  probeSeconds,
+const beat = (renewal: string): Heartbeats => ({
+  renewals: new Map([["n1", renewal]]),
+  pods: new Map(),
+  starting: [],
 });
-const loaded = (what: string) => ({ kind: "unhealthy", what: [what], isOnlyLoad: true }) as const;
-const SLOW = { seconds: 180 };
-const policy = { logWatchSeconds: 10 };
 
 scenes(
-  "A light change",
+  "A cluster with heartbeats",
   fromSecond100,
+  { health: [{ kind: "healthy", lagSeconds: 80 }], heartbeats: [beat("a"), beat("a"), beat("b")] },
   {
-    program: { light: { endsWatchEarly: true } },
-    health: [{ kind: "healthy", lagSeconds: 80 }],
-    heartbeats: [beat("aa"), beat("bb")],
-  },
-  {
-    "ends when all probes have run and all Leases are renewed": [
-      { heartbeats: [beat("aa"), beat("ba"), beat("bb")] },
-      { seconds: 104, story: "health" },
+    "is checked before and after them": [{}, { seconds: 102, story: "health, health" }],
+    "may have fallen ill meanwhile": [{ health: [WELL, ILL] }, { result: UNHEALTHY }],
+    "gives a Lease one minute": [{ heartbeats: [beat("a")], health: [WELL] }, { seconds: 160 }],
+    "then waits for the rest of the lag": [{ heartbeats: [beat("a")] }, { seconds: 180 }],
+    "is not waited for after an abort": [{ wish: "abort" }, { seconds: 100 }],
+    "is not waited for after a fix": [{ program: { fix: { keepsQuorum: false } } }, { seconds: 100 }],
+    "has its logs read once by default": [
+      { policy: { readsLogs: true } },
+      { seconds: 102, story: "health, logs, logs-healthy, health" },
     ],
-    "ends at once without Kubernetes": [{ heartbeats: [beat("")] }, { seconds: 100 }],
-    "ignores old failures of probes": [
-      { heartbeats: [beat("a", { p: 1 }), beat("b", { p: 1 })] },
-      { seconds: 103 },
-    ],
-    "waits for the lag after a new failure": [
-      { heartbeats: [beat("a", { p: 1 }), beat("b", { p: 1, q: 1 })] },
-      SLOW,
-    ],
-    "waits for the lag without heartbeats": [{ heartbeats: [null] }, SLOW],
-    "waits for the lag if they get lost": [{ heartbeats: [beat("a"), null] }, SLOW],
-    "waits for the lag if probes take a minute": [{ heartbeats: [beat("a", {}, 60), beat("b")] }, SLOW],
-    "gives a Lease one minute": [
-      { heartbeats: [beat("a")], health: [WELL] },
-      { seconds: 160, story: "health, health" },
-    ],
-    "is the only kind that relies on heartbeats": [{ program: {} }, SLOW],
-    "does not trust heartbeats after an abort": [
-      { wish: "abort" },
-      { seconds: 100, story: "health, health" },
-    ],
-    "does not watch clean logs": [{ policy }, { seconds: 103, story: "health, logs, logs-healthy" }],
-    "watches logs with errors, and then checks again": [
-      { policy, logs: [ILL] },
-      { seconds: 110, story: "health, logs, logs, logs-unhealthy, health" },
-    ],
-    "ends the watch when complaints about load have stopped": [
-      { policy: { logWatchSeconds: 60 }, logs: [loaded("2 lines")] },
-      { seconds: 113, story: "health, logs, logs, logs-unhealthy, health" },
-    ],
-    "watches in full if they go on": [
-      { policy: { logWatchSeconds: 60 }, logs: [loaded("2 lines"), loaded("3 lines")] },
-      { seconds: 160, notes: ["3 lines"] },
-    ],
-    "checks again after an aborted watch": [
-      { policy, logs: [ILL], wish: "abort", wishFrom: "logs" },
-      { story: "health, logs, health" },
-    ],
-    "watches as long as the operator said": [
-      { policy, program: { light: { endsWatchEarly: false } } },
-      { seconds: 110 },
-    ],
-    "watches clean logs without heartbeats": [
-      { policy, heartbeats: [null], health: [WELL] },
-      { seconds: 110 },
+    "counts them towards the log watch": [{ policy: { logWatchSeconds: 10 } }, { seconds: 110 }],
+    "lets a stop request end the wait for quiet logs": [
+      { policy: { readsLogs: true }, logs: [ILL], wish: "after-gate" },
+      { seconds: 102, notes: ["ill"] },
     ],
   },
 );

@@ -9,11 +9,14 @@ import type { KubeNode, KubeNodes } from "./parse-objects.js";
 /**
  * Checks the restarted nodes once and lists what does not yet match that side of the phase. A heartbeat counts once it is seen to be
  * renewed under the same start of the unit, so no clocks are compared, and the first check after a start never passes.
+ *
+ * @param needsHeartbeat false only notes each heartbeat, so that a later check finds it renewed.
  */
 export async function inspectNodes(
   run: RunContext,
   restartBatch: ClusterBatch,
   side: BatchSide,
+  needsHeartbeat = true,
 ): Promise<readonly string[]> {
   if (restartBatch.restarts.length === 0) return [];
   // Asked before the Leases are read, so that a later renewal cannot come from an earlier start.
@@ -32,8 +35,10 @@ export async function inspectNodes(
     const node = findNode(cluster.nodes, restart);
     const isServer = restartBatch.servers.some(({ host }) => host === restart.host);
     if (node !== null) {
+      const dead = checkLife(run, restart.host, node, start);
       problems.push(
-        ...checkLife(run, restart.host, node, start),
+        ...dead,
+        ...(needsHeartbeat && dead.length === 0 ? checkHeartbeat(run, restart.host, node) : []),
         ...checkAddresses(restartBatch, restart, node, side),
       );
     } else if (isServer) await noteOnce(run, "no-node", messages.serverWithoutNode(restart.host));
@@ -54,8 +59,12 @@ function checkLife(
   if (start === "") return [messages.notRunning(host)];
   const seen = run.cluster.firstSeen;
   if (seen.get(host)?.start !== start) seen.set(host, { start, heartbeat });
-  if (!isReady) return [messages.notReady(name)];
-  return heartbeat === null || heartbeat === seen.get(host)?.heartbeat ? [messages.noHeartbeat(name)] : [];
+  return isReady ? [] : [messages.notReady(name)];
+}
+
+function checkHeartbeat(run: RunContext, host: HostId, { name, heartbeat }: KubeNode): readonly string[] {
+  const isRenewed = heartbeat !== null && heartbeat !== run.cluster.firstSeen.get(host)?.heartbeat;
+  return isRenewed ? [] : [messages.noHeartbeat(name)];
 }
 
 function checkAddresses(

@@ -43,12 +43,11 @@ export type MeasureCells = (
 
 /**
  * The cluster's health; `not-measured` never counts as healthy. `isHopeless`: it cannot be measured later either. `lagSeconds`: how
- * long the cluster may report a host as healthy after it is cut off. `isOnlyLoad`: all logs were read, and complain of nothing but a slow
- * disk or CPU.
+ * long the cluster may report a host as healthy after it is cut off.
  */
 export type HealthReading =
   | { readonly kind: "healthy"; readonly lagSeconds?: number }
-  | { readonly kind: "unhealthy"; readonly what: readonly string[]; readonly isOnlyLoad?: boolean }
+  | { readonly kind: "unhealthy"; readonly what: readonly string[] }
   | { readonly kind: "not-measured"; readonly why: string; readonly isHopeless?: boolean };
 
 /**
@@ -62,12 +61,23 @@ export type MeasureHealth = (
 
 /** What Kubernetes knows of nodes and pods before it changes their status. */
 export interface Heartbeats {
-  /** When each node last renewed its Lease, by its own clock, always in the same order. Empty without Kubernetes. */
-  readonly renewals: readonly string[];
-  /** How many probes have failed, by pod. */
-  readonly failedProbes: ReadonlyMap<string, number>;
-  /** Within this time, every readiness probe has a new result. */
-  readonly probeSeconds: number;
+  /** When each node last renewed its Lease, by its own clock. Empty without Kubernetes. */
+  readonly renewals: ReadonlyMap<string, string>;
+  /** The ready pods, by uid. */
+  readonly pods: ReadonlyMap<string, PodBeat>;
+  /** The nodes that have restarted, and not yet set up their pod network. */
+  readonly starting: readonly HostId[];
+}
+
+/** What the probes of a ready pod have shown. */
+export interface PodBeat {
+  readonly name: string;
+  /** How many probes have failed and containers have restarted. */
+  readonly failures: number;
+  /** Within this time, a failure of any of its probes shows. */
+  readonly seconds: number;
+  /** The same for those that are not known to pass now. */
+  readonly dueSeconds: number;
 }
 
 /** The operator's requests during a run, from this terminal or another. */
@@ -137,8 +147,8 @@ export interface RunPorts {
   readonly health: MeasureHealth;
   /** Missing: none are known. */
   readonly lostLogins?: (() => LoginErrors) | undefined;
-  /** Missing or null: they are not known. */
-  readonly heartbeats?: () => Promise<Heartbeats | null>;
+  /** Missing or null: they are not known. `sendsProbes`: rare probes are sent at once, in place of their kubelets. */
+  readonly heartbeats?: (options: { readonly sendsProbes: boolean }) => Promise<Heartbeats | null>;
   /** Missing if the run has neither corosync nor Ceph to watch. */
   readonly quorums?: QuorumWatch;
   /** Missing for a fix, which starts from a broken network. */

@@ -153,6 +153,8 @@ export interface RunPolicy {
   readonly healthTimeoutSeconds: number;
   /** How long logs are watched at the end; 0: not at all. */
   readonly logWatchSeconds: number;
+  /** Logs are read even without a watch, because the operator has set no time for one. */
+  readonly readsLogs?: true;
   /** Measure all pairs of hosts, even in a large fleet. */
   readonly allPairs?: true;
   /** Drain nodes before they restart; by default their pods keep running. */
@@ -212,10 +214,11 @@ export interface RunProgram {
   /** Where Proxmox HA is stopped for the whole run, and for its rollback; missing: nowhere. */
   readonly haHosts?: readonly HostId[];
   readonly policy: RunPolicy;
-  /**
-   * Set if only routes change, and none to a cluster's servers. Heartbeats may then show that the cluster is well. `endsWatchEarly`: so may
-   * logs without errors, because the operator has set no time for the log watch.
-   */
+  /** Set if only routes of the main table change, which leaves each link and its neighbours as they were. */
+  readonly isOfRoutes?: true;
+  /** What a router without a login may hide for a while, so that the end of the run must wait. */
+  readonly unseenHarm?: "arp-entry" | "firewall";
+  /** Only in the journals of release 0.4.0, whose hashes cover it. */
   readonly light?: { readonly endsWatchEarly: boolean };
   /** Set if the run starts from a broken network. It needs no healthy cluster, but must keep a quorum that it found. */
   readonly fix?: { readonly keepsQuorum: boolean };

@@ -20,13 +20,12 @@ function row(rules: object): string {
 const STRICT = "needsHealthyCluster needsQuorum needsBaseline";
 
 it.each([
-  [{}, `${STRICT} running lag`],
-  [{ strategy: "rolling-stop" }, `${STRICT} starting lag`],
-  [{ strategy: "full-stop" }, `${STRICT} stopped lag`],
-  [{ light: { endsWatchEarly: false } }, `${STRICT} running heartbeats`],
-  [{ light: { endsWatchEarly: true } }, `${STRICT} running heartbeats-and-logs`],
-  [{ fix: { keepsQuorum: true } }, "needsQuorum toleratesSilentHosts running lag"],
-  [{ fix: { keepsQuorum: false } }, "toleratesSilentHosts running lag"],
+  [{}, `${STRICT} running resolvesAfresh`],
+  [{ strategy: "rolling-stop" }, `${STRICT} starting resolvesAfresh`],
+  [{ strategy: "full-stop" }, `${STRICT} stopped resolvesAfresh`],
+  [{ isOfRoutes: true }, `${STRICT} running`],
+  [{ fix: { keepsQuorum: true } }, "needsQuorum toleratesSilentHosts running"],
+  [{ fix: { keepsQuorum: false } }, "toleratesSilentHosts running"],
 ])("A run with %j has the rules: %s", (fields, rules) => {
   expect(row(rulesOfRun(programOf(fields)))).toBe(rules);
 });

@@ -14,11 +14,8 @@ export interface RunRules {
   readonly toleratesSilentHosts: boolean;
   /** Between two phases, the cluster's services are running, are being started again, or stay stopped. */
   readonly betweenPhases: "running" | "starting" | "stopped";
-  /**
-   * What shows after the last phase that the cluster is well: the time that it needs to notice harm, or heartbeats. With
-   * `heartbeats-and-logs`, logs without errors also end the log watch.
-   */
-  readonly finalWait: "lag" | "heartbeats" | "heartbeats-and-logs";
+  /** Hosts flush their caches before the last tests, since an old entry may hide harm until it expires. A fix has done so at each gate. */
+  readonly resolvesAfresh: boolean;
 }
 
 /** What one phase requires and waits for. */
@@ -45,16 +42,15 @@ export interface PhaseRules {
 const BETWEEN_PHASES = { live: "running", "rolling-stop": "starting", "full-stop": "stopped" } as const;
 
 /** The rules of a whole run. */
-export function rulesOfRun({ fix, light, strategy }: RunProgram): RunRules {
+export function rulesOfRun({ fix, isOfRoutes, strategy }: RunProgram): RunRules {
   const startsFromWorkingNetwork = fix === undefined;
-  const afterLightChange = light?.endsWatchEarly ? "heartbeats-and-logs" : "heartbeats";
   return {
     needsHealthyCluster: startsFromWorkingNetwork,
     needsQuorum: fix?.keepsQuorum ?? true,
     needsBaseline: startsFromWorkingNetwork,
     toleratesSilentHosts: !startsFromWorkingNetwork,
     betweenPhases: BETWEEN_PHASES[strategy],
-    finalWait: light === undefined ? "lag" : afterLightChange,
+    resolvesAfresh: startsFromWorkingNetwork && isOfRoutes !== true,
   };
 }
 

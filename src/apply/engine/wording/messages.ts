@@ -192,7 +192,19 @@ export const messages = {
     "There is nothing to roll back, because the run stopped before its first phase. It has now ended",
   nothingToRollBackHint: (): string => "To make the change, apply the plan again.",
   rollbackAsked: (): string => "The operator requested the rollback",
-  heartbeats: (): string => "the next heartbeat of each node and readiness probe of each pod",
+  heartbeats: (nodes: readonly string[], starting: readonly string[], pods: readonly string[]): string =>
+    [
+      nodes.length > 0 && `the next heartbeat of ${fewQuoted(nodes)}`,
+      starting.length > 0 && `flannel's start on ${fewQuoted(starting)}`,
+      pods.length > 0 && `the next probes of ${fewQuoted(pods)}`,
+    ]
+      .filter(Boolean)
+      .join("; "),
+  unseenHarm: (cause: "arp-entry" | "firewall"): string =>
+    cause === "arp-entry"
+      ? "a router without a login may still have the old MAC address of an address that has moved"
+      : "a router without a login now carries traffic between nodes, and its firewall may drop that later",
+  quietLogs: (): string => "for etcd to stop logging errors",
   watchingLogs: (): string => "watching the service logs (`--log-watch`)",
   noRun: (): string => "This run never started: its journal is empty.",
   noRunHint: (): string => "Specify another run.",

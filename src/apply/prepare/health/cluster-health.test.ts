@@ -213,19 +213,6 @@ it.each<[string, Partial<HealthRequest>, string, string[]]>([
   }
 });
 
-const LATE = "read\n2 leader failed to send out heartbeat on time";
-
-it.each<[(string | null)[], boolean]>([
-  [[LATE, "read"], true],
-  [[`${LATE}\n1 lost leader`], false],
-  [[LATE, "read\n1 lost leader"], false],
-  [[LATE, null], false],
-])("blames load only if all logs were read and show nothing else: %j", async (answers, isOnlyLoad) => {
-  const { measure } = watching(Object.fromEntries(answers.map((logs, at) => [`s${at}`, { logs }])));
-  await measure("all");
-  expect("isOnlyLoad" in (await measure("logs"))).toBe(isOnlyLoad);
-});
-
 it.each<[(string | null)[], string, true | undefined]>([
   [[], "not-measured", true],
   [["no-right", "no-pod-log", "no-journalctl"], "not-measured", true],

@@ -1,12 +1,15 @@
+import { once } from "node:events";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { createServer } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { SessionOf } from "#hosts/probe/index.js";
 import { openLocalReach } from "#hosts/transport/index.js";
-import { hostId } from "#model/index.js";
+import { type HostId, hostId } from "#model/index.js";
 import { ApiServer } from "../../../../test/kubernetes/api-server.js";
 import { nodeObject, podObject } from "../../../../test/kubernetes/objects.js";
+import type { Unready } from "./baseline.js";
 import { askHeartbeats } from "./heartbeats.js";
 import { askKubernetes, type KubernetesView } from "./kubernetes.js";
 
@@ -86,43 +89,64 @@ describe("the cluster health reported by a real API server", () => {
     });
   });
 
-  it("has the heartbeats of ready nodes, the failed probes, and the time of the slowest probe", async () => {
-    const beats = (...known: string[]) =>
-      onHost((sessionOf) =>
-        askHeartbeats(sessionOf, [{ name: "home", servers: [{ host: HOST }] }], {
-          kubernetes: { home: { known, nodes: ["b"], pods: [] } },
-        }),
-      );
+  it("has the heartbeats of ready nodes and pods, and sends a rare probe itself", async () => {
+    const beats = (...known: string[]) => beatsOf({ known, nodes: ["b"], pods: [] });
     const event = (name: string, reason: string, count: number): object => ({
       ...{ apiVersion: "v1", kind: "Event", reason, count },
       metadata: { name, namespace: "default" },
-      involvedObject: { kind: "Pod", namespace: "default", uid: "u1" },
+      involvedObject: { kind: "Pod", namespace: "default", uid },
     });
-    const containers = [{}, { periodSeconds: 20 }].map((times, index) => ({
-      name: `c${index}`,
-      image: "none",
-      readinessProbe: { tcpSocket: { port: 80 }, ...times },
-      livenessProbe: { tcpSocket: { port: 80 }, timeoutSeconds: 3 },
-    }));
+    let status = 200;
+    await using web = createServer(({ url }, answer) => answer.writeHead(url === "/up" ? status : 404).end());
+    await once(web.listen(0, "127.0.0.1"), "listening");
+    const containers = [
+      { ports: [{ containerPort: 81 }], livenessProbe: { tcpSocket: { port: 81 }, timeoutSeconds: 3 } },
+      {
+        ports: [{ name: "http", containerPort: Object(web.address()).port }],
+        readinessProbe: { httpGet: { port: "http", path: "/up" }, periodSeconds: 20, timeoutSeconds: 15 },
+      },
+    ].map((each, index) => ({ name: `c${index}`, image: "none", ...each }));
+    const spec = { automountServiceAccountToken: false, containers };
+    const ready = { podIP: "127.0.0.1", conditions: [{ type: "Ready", status: "True" }] };
+    await server.write([{ ...podObject("probed", "Running", []), spec, status: ready }]);
     const renewTime = "2001-01-01T00:00:00.000000Z";
     const metadata = { name: "a", namespace: "kube-node-lease" };
     await server.write(
-      [
-        { apiVersion: "coordination.k8s.io/v1", kind: "Lease", metadata, spec: { renewTime } },
-        { ...podObject("probed", "Running", []), spec: { automountServiceAccountToken: false, containers } },
-        event("e1", "Unhealthy", 2),
-        event("e2", "Unhealthy", 1),
-        event("e3", "Pulled", 1),
-      ],
+      [{ apiVersion: "coordination.k8s.io/v1", kind: "Lease", metadata, spec: { renewTime } }],
+      false,
+    );
+    const [uid = ""] = (await beats("a"))?.pods.keys() ?? [];
+    await server.write(
+      [event("e1", "Unhealthy", 2), event("e2", "Unhealthy", 1), event("e3", "Pulled", 1)],
       false,
     );
     expect(await beats("a", "b")).toEqual({
-      renewals: [renewTime],
-      failedProbes: new Map([["u1", 3]]),
-      probeSeconds: 23,
+      renewals: new Map([["a", renewTime]]),
+      pods: new Map([[uid, { name: "default/probed", failures: 3, seconds: 35, dueSeconds: 13 }]]),
+      starting: [],
     });
+    status = 503;
+    expect((await beats("a"))?.pods.get(uid)?.dueSeconds).toBe(35);
     expect(await beats("a", "without-lease")).toBeNull();
-    await server.write([event("throttled", "Unhealthy", 25)], false);
-    expect(await beats("a")).toBeNull();
+  });
+
+  it.each([
+    ["Tue 2030-01-01 00:00:09 UTC", []],
+    ["Tue 2030-01-01 00:00:11 UTC", [HOST]],
+    ["", []],
+  ])("tells whether flannel has written its file since k3s started at `%s`", async (began, starting) => {
+    writeFileSync(join(folder, "stat"), `#!/bin/sh\necho ${Date.UTC(2030, 0, 1, 0, 0, 10) / 1000}\n`, {
+      mode: 0o755,
+    });
+    writeFileSync(join(folder, "systemctl"), `#!/bin/sh\necho ${began}\n`, { mode: 0o755 });
+    expect(await beatsOf({ known: ["a"], nodes: [], pods: [] }, [HOST])).toMatchObject({ starting });
   });
 });
+
+function beatsOf(home: Unready, started: readonly HostId[] = []) {
+  const baseline = { kubernetes: { home }, units: { [HOST]: ["k3s.service"] } };
+  const clusters = [{ name: "home", servers: [{ host: HOST }] }];
+  return onHost((sessionOf) =>
+    askHeartbeats({ sessionOf, clusters, baseline, started }, { sendsProbes: true }),
+  );
+}

@@ -9,9 +9,6 @@ export type HostLogs =
   /** `isHopeless`: the host itself says that there is nothing for this user to read. */
   | { readonly kind: "not-measured"; readonly why: string; readonly isHopeless: boolean };
 
-/** The leader times its own sending, which never waits for a peer (etcdserver/raft.go), so this is about its disk or CPU. */
-export const LATE_HEARTBEAT = "leader failed to send out heartbeat on time";
-
 /**
  * What etcd (3.4 to 3.6) logs when its peers, or the disk or the network between them, fail. Only these phrases are ever
  * quoted, never the lines that contain them.
@@ -22,7 +19,7 @@ const DISTRESS: readonly string[] = [
   "timed out waiting for read index response",
   "lost TCP streaming connection with remote peer",
   "peer became inactive",
-  LATE_HEARTBEAT,
+  "leader failed to send out heartbeat on time",
   "lost leader",
   "etcdserver: request timed out",
   "etcdserver: no leader",

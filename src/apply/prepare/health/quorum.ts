@@ -84,10 +84,7 @@ export function wordsOf(host: HostId, state: MemberHealth): readonly string[] {
 /** The worst of several: unhealthy, then not measured, then healthy. Unhealthy readings are reported together. */
 export function joinReadings(readings: readonly HealthReading[]): HealthReading {
   const what = readings.flatMap((reading) => (reading.kind === "unhealthy" ? reading.what : []));
-  const isOnlyLoad = readings.every((reading) =>
-    reading.kind === "unhealthy" ? reading.isOnlyLoad : reading.kind === "healthy",
-  );
-  if (what.length > 0) return { kind: "unhealthy", what, ...(isOnlyLoad && { isOnlyLoad }) };
+  if (what.length > 0) return { kind: "unhealthy", what };
   const why = readings.flatMap((reading) => (reading.kind === "not-measured" ? [reading.why] : []));
   if (why.length > 0) return { kind: "not-measured", why: why.join("; ") };
   const lags = readings.flatMap((reading) => (reading.kind === "healthy" ? (reading.lagSeconds ?? []) : []));

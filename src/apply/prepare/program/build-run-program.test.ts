@@ -369,7 +369,7 @@ describe("The run of a small cluster", () => {
     expect(Object.keys(phases[0] ?? {}).sort()).toEqual(["awaited", "expected", "gate", "number", "steps"]);
     expect([rest.movingAddresses, rest.policy]).toEqual([
       [],
-      { ...DEFAULT_POLICY, pauses: false, awaitsConfirmation: false, deadlineSeconds: 200 },
+      { ...DEFAULT_POLICY, readsLogs: true, pauses: false, awaitsConfirmation: false, deadlineSeconds: 200 },
     ]);
   });
 

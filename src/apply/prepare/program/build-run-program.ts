@@ -30,9 +30,9 @@ import { deadlineBudget } from "./deadline.js";
 import { choosePairs, expectCells, type GatePair } from "./expected-cells.js";
 import { withAwaited } from "./find-awaited.js";
 import { findPersist, findUnbuilt, type Persist, type WriteRequest } from "./find-persist.js";
+import { fitWaits } from "./fit-waits.js";
 import { buildEarlySteps, buildGuardedPhases } from "./guarded-phases.js";
 import { buildHostStep } from "./host-step.js";
-import { shortenIfLight } from "./light-change.js";
 import { findManualSteps, isOfPerson, withSwitchTurn } from "./manual-steps.js";
 import { openMeasured } from "./measured-cells.js";
 import { say } from "./messages.js";
@@ -112,8 +112,8 @@ export function buildRunProgram(ready: ReadyPlan, request: BuildRequest): Result
     policy: policy.value,
     ...(plan.fix && { fix: { keepsQuorum: false } }),
   };
-  const timed = shortenIfLight(withTimeLimits(program, request.policy), ready, request.policy);
-  return ok(openMeasured(withAwaited(timed, ready), ready));
+  const timed = withTimeLimits(program, request.policy);
+  return ok(openMeasured(fitWaits(withAwaited(timed, ready), ready), ready));
 }
 
 /** Hosts with the same elected addresses share an entry. */
@@ -269,7 +269,7 @@ function settlePolicy(phases: readonly RunPhase[], given: Partial<RunPolicy>): R
   const { deadlineSeconds = budget.patient } = given;
   if (deadlineSeconds < budget.least) return err(say.deadlineTooShort(deadlineSeconds, budget.least));
   if (wanted.pauses && wanted.order !== "one-by-one") return err(say.pausesAlone());
-  return ok({ ...wanted, deadlineSeconds });
+  return ok({ ...wanted, deadlineSeconds, ...(given.logWatchSeconds === undefined && { readsLogs: true }) });
 }
 
 /**

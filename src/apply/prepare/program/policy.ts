@@ -1,5 +1,4 @@
 import type { RunPolicy } from "#apply/engine/index.js";
-import { LOG_WATCH_SECONDS } from "#plan/story/index.js";
 
 /** The default policy; the deadline is computed from the budget of the phases. */
 export const DEFAULT_POLICY: Omit<RunPolicy, "deadlineSeconds"> = {
@@ -11,7 +10,7 @@ export const DEFAULT_POLICY: Omit<RunPolicy, "deadlineSeconds"> = {
   confirmMarginSeconds: 15,
   requestTimeoutMs: 15_000,
   healthTimeoutSeconds: 300,
-  logWatchSeconds: LOG_WATCH_SECONDS,
+  logWatchSeconds: 0,
 };
 
 /** How long a guarded activation may take by default, unless it restarts a node. */

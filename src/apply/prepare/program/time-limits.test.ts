@@ -75,10 +75,9 @@ describe("A run that has begun", () => {
     expect(changeTimeLimits(program, { deadlineSeconds: 38 })).toEqual(err(say.deadlineTooShort(38, 39)));
   });
 
-  it("keeps a new log watch in full, even if it is light", () => {
-    const light = { ...program, light: { endsWatchEarly: true } };
-    expect(need(changeTimeLimits(light, { logWatchSeconds: 9 })).light).toEqual({ endsWatchEarly: false });
-    expect(need(changeTimeLimits(light, { hookSeconds: 9 })).light).toEqual({ endsWatchEarly: true });
-    expect(need(changeTimeLimits(program, { logWatchSeconds: 9 })).light).toBeUndefined();
+  it("no longer reads the logs by itself once the operator sets a watch", () => {
+    const usual = { ...program, policy: { ...program.policy, readsLogs: true } } as const;
+    expect(need(changeTimeLimits(usual, { logWatchSeconds: 0 })).policy.readsLogs).toBeUndefined();
+    expect(need(changeTimeLimits(usual, { hookSeconds: 9 })).policy.readsLogs).toBe(true);
   });
 });

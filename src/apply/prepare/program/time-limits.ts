@@ -70,8 +70,8 @@ export function changeTimeLimits(program: RunProgram, given: TimeLimits): Result
     ...given,
   };
   if (policy.deadlineSeconds < least) return err(say.deadlineTooShort(policy.deadlineSeconds, least));
-  const isWatchGiven = program.light !== undefined && given.logWatchSeconds !== undefined;
-  return ok({ ...program, phases, policy, ...(isWatchGiven && { light: { endsWatchEarly: false } }) });
+  const { readsLogs: _, ...asGiven } = policy;
+  return ok({ ...program, phases, policy: given.logWatchSeconds === undefined ? policy : asGiven });
 }
 
 /** The hosts whose node may start in a run. */

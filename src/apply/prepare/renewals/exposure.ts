@@ -28,12 +28,12 @@ const TOPICS_OF_TOOLS: Partial<Record<Activation["tool"], readonly RenewalTopic[
 
 /** What a step can affect, for its host and for those that depend on it. Routes alone change nothing on the link. */
 export function listTopics(
-  { light }: RunProgram,
+  { isOfRoutes }: RunProgram,
   { forward, persist, guarded }: HostStep,
 ): readonly RenewalTopic[] {
   if (guarded === undefined) {
     if (forward.length + persist.length === 0) return [];
-    return light === undefined ? TOPICS : ["names"];
+    return isOfRoutes ? ["names"] : TOPICS;
   }
   const ofTools = guarded.activations.flatMap(({ tool }) => TOPICS_OF_TOOLS[tool] ?? TOPICS);
   // A file such as /etc/hosts needs no activation.

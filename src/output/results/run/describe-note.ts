@@ -2,7 +2,7 @@ import type { JournalNote, NoteKind } from "#apply/engine/index.js";
 
 /**
  * The one place where a run shows a note; the audit log has them all. A `warning` or a `remark` is part of the summary. A `question` is
- * logged unless a prompt asks it. A `standing` remark is the same in every run, and a light change goes without.
+ * logged unless a prompt asks it. A `standing` remark is the same in every run, and a change of routes goes without.
  */
 type Place = "audit" | "progress" | "question" | "remark" | "standing" | "warning";
 

@@ -263,7 +263,7 @@ describe("The report of a run", () => {
   });
 });
 
-it("A light change is spared the warnings that every run of its fleet would repeat", () => {
+it("A change of routes is spared the warnings that every run of its fleet would repeat", () => {
   const checks = ["console", "etcd-snapshot", "clock-skew"].map(
     (name) => ({ name, outcome: "warning", detail: name, hint: "" }) as const,
   );
@@ -273,7 +273,5 @@ it("A light change is spared the warnings that every run of its fleet would repe
   const run = { runId: RUN, folder: "", outcome: { kind: "done" }, checks: [], notes: [], entries } as const;
   const program = exampleProgram({});
   expect(renderRunText({ ...run, program })).toContain("The gates cover");
-  expect(renderRunText({ ...run, program: { ...program, light: { endsWatchEarly: true } } })).not.toContain(
-    "The gates",
-  );
+  expect(renderRunText({ ...run, program: { ...program, isOfRoutes: true } })).not.toContain("The gates");
 });

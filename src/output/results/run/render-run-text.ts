@@ -81,7 +81,8 @@ export function describeJournal({ program, entries, outcome }: Run, style: TextS
     .slice(entries.slice(0, -1).findLastIndex(({ kind }) => kind === "end") + 1)
     .flatMap((entry) => (entry.kind === "note" ? describeNote(entry) : []))
     .filter(
-      ({ place }) => place === "warning" || place === "remark" || (place === "standing" && !program.light),
+      ({ place }) =>
+        place === "warning" || place === "remark" || (place === "standing" && !program.isOfRoutes),
     )
     .filter(({ text }) => isNew(text))
     .map(
@@ -132,16 +133,16 @@ function isForNetworkd(item: PersistItem): boolean {
 /** These warn of the fleet, not of the change. Repeated for every route, they would no longer be read before a change that needs them. */
 const STANDING: readonly string[] = ["console", "etcd-snapshot"];
 
-/** The pre-flight checks that could not be made, then the warnings with their fixes. A light change is spared the standing ones. */
+/** The pre-flight checks that could not be made, then the warnings with their fixes. A change of routes is spared the standing ones. */
 export function describeChecks(
   checks: readonly PreflightCheck[],
   style: TextStyle,
-  isLight = false,
+  isOfRoutes = false,
 ): readonly string[] {
   const skipped = checks.filter(({ outcome, reason }) => outcome === "skipped" && reason !== "no-host");
   const warnings = checks.filter(
     ({ name, outcome }) =>
-      outcome === "failed" || (outcome === "warning" && !(isLight && STANDING.includes(name))),
+      outcome === "failed" || (outcome === "warning" && !(isOfRoutes && STANDING.includes(name))),
   );
   return [
     ...new Set(skipped.map(({ detail }) => `Note: ${detail}`)),

@@ -296,7 +296,7 @@ describe("renderPlanText", () => {
       "Interrupts: Kubernetes is stopped on one node at a time.",
       "All other traffic that works now keeps working in every intermediate state.",
       "",
-      "The run takes about 3 min, 2 min of it for checks.",
+      "The run takes about 1 min.",
       "Stage                  Phases  Hosts  Time  Restarts              Interrupts",
       "add the new addresses  1       n1, r  40 s  Kubernetes (stopped)  the API, pod traffic",
       "",

@@ -62,13 +62,6 @@ export function findWay(host: Host, key: WayKey): Way {
   };
 }
 
-/** Whether two stages of a host route a packet alike, also while it has no source yet. */
-export function leadsAlike(now: Host, then: Host, source: Ip, destination: Ip): boolean {
-  return listKeys([now, then], [source], destination).every(
-    (key) => findWay(now, key).name === findWay(then, key).name,
-  );
-}
-
 function describeRoute({ type, link, gateway, preferredSource, nextHops, options }: Route): string {
   return `${type} ${link} ${gateway} ${preferredSource} ${JSON.stringify([nextHops, options])}`;
 }
