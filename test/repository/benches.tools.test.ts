@@ -9,6 +9,7 @@ const ON_HOSTS = [
   "apply.js",
   "commands.js",
   "duration.js",
+  "everyday-kubeadm.js",
   "host-program.js",
   "incident-lab.js",
   "renumber.js",
