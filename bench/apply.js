@@ -130,7 +130,7 @@ async function measureApply(site, tool) {
     ...places,
   ]);
   // Otherwise networkd would keep routes that the next `netplan apply` should remove.
-  await run(site.folder, labNetworkWords(LAB, "operator", [program, "uninstall", ...places]));
+  await run(site.folder, labNetworkWords(LAB, "operator", [program, "uninstall", "--yes", ...places]));
   const entries = readJournal(site.folder, stdout);
   const logs = entries.find(({ kind, what }) => kind === "note" && what.startsWith("logs-"))?.detail;
   return { ...figures, planMs: plan.figures.ms, stagesMs: stagesOf(entries, begun), logs };
