@@ -101,6 +101,7 @@ class Stage {
   readonly #disk: JournalEntry[] = [];
   readonly #written: NewJournalEntry[] = [];
   readonly #story: string[] = [];
+  readonly #unchanged: boolean[] = [];
   readonly #requests: string[] = [];
   readonly #uploads: string[] = [];
   readonly #sessions: string[] = [];
@@ -143,6 +144,8 @@ class Stage {
       journal: this.#written.flatMap((entry) => renderShort(entry) ?? []).join(", "),
       /** The journal, and between its entries the probes, health queries and hooks. */
       story: this.#story.join(", "),
+      /** For each measurement, whether it may leave out the probes that must fail, and did. */
+      unchanged: this.#unchanged,
       entries: this.#written,
       notes: this.#written.flatMap((entry) => (entry.kind === "note" ? entry.detail : [])),
       data: this.#written.flatMap((entry) => (entry.kind === "note" ? (entry.data ?? []) : [])),
@@ -174,6 +177,7 @@ class Stage {
         this.#story.push(
           `probe ${cells.map(({ to }) => to).join(" ")}${options?.isRepeated ? " repeated" : ""}`,
         );
+        this.#unchanged.push(options?.isUnchanged === true);
         await this.#spend("probe");
         const observed = this.#next("probe", scene.probes) ?? "delivered";
         return cells.map((each) => ({ cell: each, observed, why: "" }));

@@ -27,6 +27,7 @@ import {
 import { formatIp } from "#model/ip/index.js";
 import { guardedStepsOf, type PlanFile } from "#plan/file/index.js";
 import { excusePeers } from "./gate-probes/excuse-peers.js";
+import { spareKnownSilence } from "./gate-probes/known-silence.js";
 import { readHostProgram } from "./host-program.js";
 import { comesAndGoes } from "./live-fit.js";
 import { maskAnswers } from "./mask-answers.js";
@@ -81,7 +82,7 @@ export function openHosts(request: HostsRequest): Result<OpenedHosts, Failure> {
   return ok({
     reach,
     sessionOf,
-    measure: excusePeers(buildMeasure(sessionOf)),
+    measure: spareKnownSilence(excusePeers(buildMeasure(sessionOf)), () => performance.now()),
     hostProgram,
     statusOf: async (host) => {
       const why = failed.get(`probe ${host}`)?.why;

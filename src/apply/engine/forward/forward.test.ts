@@ -35,6 +35,7 @@ scenes(
         story: "health, health-before, probe m0, quorum, gate 0 passed, unclaim, end refused",
       },
     ],
+    "needs no second silence after pre-flight": [{}, { result: STOPPED, unchanged: [true] }],
     "checks neither for a fix": [
       { program: { fix: { keepsQuorum: true } } },
       { result: STOPPED, story: "unclaim, end refused" },
@@ -96,6 +97,11 @@ scenes(
       { program: { isOfRoutes: true } },
       { result: DONE, story: expect.stringContaining("probe m1 repeated") },
     ],
+    "needs no second silence after a light change": [
+      { program: { light: { endsWatchEarly: true } } },
+      { result: DONE, unchanged: [true] },
+    ],
+    "sends every probe again after any other change": [{}, { result: DONE, unchanged: [false] }],
     "rolls back if services do not start": [
       { past: `${past}, ${applied("services")}`, answers: { "h2 revert": [FAILED, ""] } },
       { result: back(messages.servicesLeft(["h2"])) },

@@ -46,7 +46,8 @@ export async function beginForward(run: RunContext): Promise<RunOutcome> {
 
 async function measureBaseline(run: RunContext): Promise<string | null> {
   const { baseline, phases } = run.program;
-  const answer = await measureWhole(run, { phase: 0, cells: baseline, withinSeconds: patienceOf(phases[0]) });
+  const withinSeconds = patienceOf(phases[0]);
+  const answer = await measureWhole(run, { phase: 0, cells: baseline, withinSeconds, isUnchanged: true });
   await append(run, { kind: "gate", phase: 0, passed: answer.passed, what: answer.what });
   return answer.passed ? null : messages.baselineDiffers(answer.what);
 }
@@ -57,7 +58,7 @@ async function measureBaseline(run: RunContext): Promise<string | null> {
  */
 function measureWhole(
   run: RunContext,
-  ask: Pick<SingleAsk, "phase" | "cells" | "withinSeconds">,
+  ask: Pick<SingleAsk, "phase" | "cells" | "withinSeconds" | "isUnchanged">,
 ): Promise<GateAnswer> {
   const isRepeated = run.program.isOfRoutes === true;
   return agreeOnce(run, { ...ask, isRepeated, withQuorum: true, endsOnAbort: true });
@@ -100,7 +101,8 @@ async function finish(run: RunContext): Promise<Halt | null> {
   if (ill !== null) return halt(ill);
   const cells = last?.expected ?? expectedBefore(run, 1);
   const withinSeconds = patienceOf(last);
-  const answer = await measureWhole(run, { phase: last?.number ?? 0, cells, withinSeconds });
+  const isUnchanged = run.program.light !== undefined && run.program.boots === undefined;
+  const answer = await measureWhole(run, { phase: last?.number ?? 0, cells, withinSeconds, isUnchanged });
   await note(run, "final-matrix", answer.what.join("; "));
   if (isAborted(run)) return ABORTED;
   if (!answer.passed) return halt(messages.finalDiffers(answer.what));

@@ -39,6 +39,11 @@ scenes(
         story: "probe m1 repeated, probe m1 repeated, probe m1 repeated",
       },
     ],
+    "sends every probe each time": [{}, { result: times(3), unchanged: [false, false, false] }],
+    "of a light change sends the probes that must fail until two measurements in a row agree": [
+      { program: { light: { endsWatchEarly: true } }, probes: ["delivered", "lost", "delivered"] },
+      { result: times(3), unchanged: [false, false, false, false, true] },
+    ],
     "counts their duration as settling": [{ takes: { probe: 1 } }, { result: times(3), seconds: 5 }],
     "starts over after a disagreement": [
       { probes: ["delivered", "lost", "delivered"] },

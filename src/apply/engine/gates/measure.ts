@@ -32,6 +32,8 @@ export interface GateAsk {
   readonly mayBeLate?: true;
   /** Another measurement of the same cells has just agreed, so that a ping that must fail needs no second timeout. */
   readonly isRepeated?: boolean;
+  /** No step can have changed the cells since they were last measured. */
+  readonly isUnchanged?: boolean;
   /** Whether etcd, corosync and Ceph must have their quorums each time. */
   readonly withQuorum: boolean;
   /** Whether an abort request ends it. During rollback that request is already being honoured, and the network needs time. */
@@ -91,7 +93,9 @@ export async function passGate(run: RunContext, ask: GateAsk): Promise<GateAnswe
   for (let count = 1; ; count += 1) {
     leaveIfWished(run);
     const startedMs = clock.monotonicMs();
-    const { readings, disagreements, problems, what, isChanged } = await inspectOnce(run, ask, count);
+    const isUnchanged = ask.isUnchanged === true || isPastSilence(run, agreements);
+    const inspection = await inspectOnce(run, { ...ask, isUnchanged }, count);
+    const { readings, disagreements, problems, what, isChanged } = inspection;
     const nowMs = clock.monotonicMs();
     run.lastFailed.cells = disagreements.flatMap(({ cell, observed }) => (observed === "lost" ? cell : []));
     agreements = what.length === 0 ? agreements + 1 : 0;
@@ -118,6 +122,11 @@ export async function passGate(run: RunContext, ask: GateAsk): Promise<GateAnswe
       return { passed: false, what: explain(what, outlook, nowMs), disagreements };
     await Promise.all([clock.sleep(pauseMs), ask.betweenRounds?.(readings, endOf(ask, 0) - nowMs)]);
   }
+}
+
+/** A route takes effect with the next packet. A path that it has opened shows in two measurements, even if an ARP reply is late. */
+function isPastSilence({ program }: RunContext, agreements: number): boolean {
+  return program.light !== undefined && agreements >= 2;
 }
 
 function endOf({ untilMs, failsAtMs = untilMs }: GateAsk, agreements: number): number {
@@ -180,9 +189,9 @@ interface Inspection {
 
 async function inspectOnce(run: RunContext, ask: GateAsk, count: number): Promise<Inspection> {
   const cells = findMeasurable(run, ask.cells);
-  const { isRepeated = ask.consecutive > 1 } = ask;
+  const { isRepeated = ask.consecutive > 1, isUnchanged = false } = ask;
   const [readings, quorum, faults = [], change] = await Promise.all([
-    cells.length === 0 ? [] : run.ports.measure(cells, { isRepeated }),
+    cells.length === 0 ? [] : run.ports.measure(cells, { isRepeated, isUnchanged }),
     ask.withQuorum ? run.ports.health("quorum") : ({ kind: "healthy" } as const),
     ask.withQuorum ? run.ports.quorums?.findFaults(ask.phase) : [],
     count < ask.consecutive ? null : (ask.findChange?.() ?? null),

@@ -35,10 +35,13 @@ interface Parcel {
 /** Packs what a host must have before it acts on the journal's latest entry; null if it has that. */
 export type Courier = (host: HostId) => Parcel | null;
 
-/** Measures cells from the hosts' own view. A cell that could not be measured is not a disagreement: it says so. */
+/**
+ * Measures cells from the hosts' own view. A cell that could not be measured is not a disagreement: it says so. `isUnchanged`: no step can
+ * have changed the cells since they were last measured, so those that must fail, and did, need not be sent again.
+ */
 export type MeasureCells = (
   cells: readonly Cell[],
-  options?: { readonly isRepeated: boolean },
+  options?: { readonly isRepeated: boolean; readonly isUnchanged?: boolean },
 ) => Promise<readonly CellReading[]>;
 
 /**
