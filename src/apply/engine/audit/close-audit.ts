@@ -25,7 +25,9 @@ export async function openAudit(run: RunContext): Promise<string | null> {
   run.ports.audit?.begin();
   const hosts = new Set(run.program.phases.flatMap(({ steps }) => steps.map(({ host }) => host)));
   const [failure] = await readHosts(run, [...hosts], { next: () => "others" });
-  return failure === undefined ? null : say.notRead(failure.host, failure.reply.why);
+  if (failure !== undefined) return say.notRead(failure.host, failure.reply.why);
+  run.opening = { atMs: run.ports.clock.monotonicMs(), entries: run.ports.journal.entries().length };
+  return null;
 }
 
 /**
