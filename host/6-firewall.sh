@@ -6,7 +6,7 @@ PATH=$PATH:$K3S_BIN/aux # k3s brings iptables for hosts that have none
 iptables_tools() {
   for family in ip ip6; do
     ! command -v "${family}tables-nft-save" >/dev/null || say "${family}tables-nft"
-    grep -qs . "/proc/net/${family}_tables_names" || continue # asking the legacy tool would load its modules
+    { read -r _ <"/proc/net/${family}_tables_names"; } 2>/dev/null || continue # asking the legacy tool would load its modules
     for name in "${family}tables-legacy" "${family}tables"; do ! command -v "$name-save" >/dev/null || { say "$name" && break; }; done
   done
 }
@@ -15,7 +15,7 @@ iptables_tools() {
 firewall() {
   {
     for saver in $(iptables_tools); do part "$saver" && "$saver-save" || [ "${saver#*-}" = nft ] || exit; done # a kernel may lack nftables
-    ! nft list tables >/dev/null || { part nft && nft -s list ruleset; } || exit
+    { part nft && nft -s list ruleset; } || ! nft list tables >/dev/null || exit
     part end
   } 2>/dev/null | awk -v OFS="$TAB" '
     /^\001/ { tool = substr($0, 2); next }

@@ -10,7 +10,6 @@ CONFIG_PATHS='/etc/netplan /run/netplan /etc/systemd/network /run/systemd/networ
 # The subcommand. Standard input names more files and directories. A part that cannot be read is followed by `unread`.
 network() {
   part boot && say "$boot"
-  has_iproute2 || part busybox
   part link
   ip -o link show || fail 'the interfaces cannot be read'
   part option && link_options
@@ -22,8 +21,7 @@ network() {
   part route 6 && ip -o -6 route show table all
   part rule 4 && ip -4 rule show
   part rule 6 && ip -6 rule show
-  part neighbour && ip neigh show | grep PERMANENT
-  part neighbour && ip neigh show proxy | grep ' proxy'
+  lasting_neighbours
   part vlan && bridge vlan show
   part sysctl && all_sysctls
   part resolver
@@ -35,13 +33,30 @@ network() {
   part end
 } 2>/dev/null
 
+# In one process, if `ip` has batches. That of busybox has none, and lists all other entries in place of the proxy ones.
+lasting_neighbours() {
+  local entries
+  if ! entries=$(printf 'neigh show %s\n' 'nud permanent' proxy | ip -batch -); then
+    entries=$(ip neigh show; ip neigh show proxy)
+    has_iproute2 || part busybox
+  fi
+  part neighbour
+  [ -z "$entries" ] || say "$entries" | grep -E 'PERMANENT| proxy'
+}
 # Counters, and what the kernel works out by itself, cannot be written.
 writable_values() { # DIRECTORY...; the interface is in field $field of a path
   find "$@" -type f -perm -600 | awk -F / -v field="$field" -v numerous="$NUMEROUS_LINKS" '
     $field !~ numerous && $NF !~ /^(stable_secret|tcp_fastopen_key)$/' | tr '\n' '\0' | xargs -0 grep -sH '' /dev/null
 }
 all_sysctls() (cd /proc/sys && field=4 writable_values net)
-link_options() (cd /sys/class/net && set +f && field=2 writable_values ./*/bridge ./*/brport ./*/bonding)
+link_options() (
+  cd /sys/class/net && set +f || exit
+  set --
+  for folder in ./*/bridge ./*/brport ./*/bonding; do
+    if [ -d "$folder" ]; then set -- "$@" "$folder"; fi
+  done
+  [ $# = 0 ] || field=2 writable_values "$@"
+)
 
 # networkd gives up a link if the kernel refuses one of its settings, and then renews no lease there.
 failed_links() {
