@@ -59,7 +59,7 @@ keep_ipv6_off() {
     fi
   done
 } 2>/dev/null
-# Puts $held_sysctls back, and sets present if there was something to do.
+# Puts $held_sysctls back, and sets present and is_reset if there was something to do.
 undo_sysctls() {
   local links changed given='' keys
   links=$(say "$held_sysctls" | awk -F / '$2 == "conf" && $3 !~ /^(all|default|lo)$/ && !seen[$3]++ { print $3 }')
@@ -70,6 +70,7 @@ undo_sysctls() {
     changed=$(missing "$changed" "$given")
   fi
   if [ -n "$changed" ]; then
+    is_reset=yes
     # Keys that set other keys go first. Some are accepted only after another.
     for keys in '/(ip_forward|all/|default/)' . .; do
       write_sysctls "$(reset_sysctls "$(missing "$held_sysctls" "$given")" "$links" | grep -E "$keys")"

@@ -162,7 +162,7 @@ restore_setting() { # LINK KIND KEY NEW OLD [TEXT]
   esac </dev/null
 }
 
-# --- around a reload. These share held, managed and strays with `tell_daemon`.
+# --- around a reload. These share held, managed, strays and is_reset with `tell_daemon`.
 
 # Sets held, and holds the sysctls of links $1. What an earlier reload has changed, and was not restored, is still to be restored.
 hold_state() {
@@ -185,6 +185,7 @@ undo_held() {
   if [ -n "$changed" ]; then
     caused=$(of_files "$changed" "$held")
     if [ -n "$caused" ]; then strays=${strays:-$(describe_held "$caused")}; fi
+    is_reset=yes
     restore_held "$changed"
     patiently 3 is_held_again
     present=$(daemon_view)

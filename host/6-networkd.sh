@@ -64,6 +64,7 @@ has_more_than_static() {
 reload_networkd() { # of version $1
   local code
   [ "$1" -ge 257 ] || keep_others static
+  { say "$boot" >"$R/reloaded.new"; } 2>/dev/null
   networkctl reload >/dev/null 2>&1
   code=$?
   if [ "$1" -lt 257 ]; then
@@ -72,6 +73,17 @@ reload_networkd() { # of version $1
     busctl call org.freedesktop.network1 / org.freedesktop.DBus.Peer Ping >/dev/null 2>&1
   fi
   return "$code"
+}
+# After a reload of which nothing had to be put back, the host runs on every file that is older than `reloaded`.
+note_clean_reload() { [ ! -e "$R/reloaded.new" ] || mv -f "$R/reloaded.new" "$R/reloaded" 2>/dev/null || :; }
+# Prints the file with the time of the last such reload in this boot, or file $1 if that is newer.
+last_clean_reload() {
+  local last="$1" file paths
+  list "$S/[rh]*/*/reloaded"
+  for file in $paths; do
+    if [ "$file" -nt "$last" ] && get "$file" && [ "$got" = "$boot" ]; then last=$file; fi
+  done
+  say "$last"
 }
 bond_ports() { ip -o link show type bond_slave 2>/dev/null | awk -F ': |@' '/[<,]SLAVE[,>]/ { print $2 }'; }
 # Older versions take the ports of a bond down at each start, even if they have joined already (networkd-setlink.c). So networkd is told

@@ -9,7 +9,7 @@
 
 # Has the daemon read the new files (lay_trial) or the real ones (drop_trial). The host's state is the same afterwards.
 tell_daemon() {
-  local touched="$touched" managed links wanted held held_sysctls without_ipv6 present at_rest='' code strays=''
+  local touched="$touched" managed links wanted held held_sysctls without_ipv6 present at_rest='' code strays='' is_reset=''
   find_daemon || return 0
   managed=$(daemon_links)
   store old-managed "$managed"
@@ -30,6 +30,7 @@ tell_daemon() {
   [ "$code" = 0 ] || return "$code"
   if [ -z "$strays" ]; then
     [ "$1" != lay_trial ] || tried=$(netplan_trial)
+    [ -n "$is_reset" ] || note_clean_reload
   elif [ "$1" = lay_trial ]; then
     trouble="$daemon configured a different network from its files: $strays"
     return 1

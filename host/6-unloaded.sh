@@ -72,7 +72,9 @@ unloaded_by_networkd() {
   local started=/run/systemd/units/invocation:systemd-networkd.service
   [ -h "$started" ] || return 0
   mkdir -p "$scratch" && touch -h -r "$started" "$scratch" || return 0
-  [ -n "$(find -L /etc/systemd/network "$N" -type f ! -name '*pointsman*' -newer "$scratch")" ] || return 0
+  # The trial would repeat the reload of an earlier run, except that a reload may pass over a `.netdev` file.
+  [ -n "$(find -L /etc/systemd/network "$N" -type f ! -name '*pointsman*' -newer "$scratch" \
+    '(' -path '*.netdev*' -o -newer "$(last_clean_reload "$scratch")" ')')" ] || return 0
   compare_with_second_networkd
 }
 # Reports the links that networkd would give up, and sets tried to the state of the rest. Files in directory $1 replace the generated ones.
