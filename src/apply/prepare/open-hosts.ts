@@ -9,6 +9,7 @@ import {
   stateFolderHere,
 } from "#hosts/collect/index.js";
 import { LabError, labReach, labStateFolder, labWords, openLab } from "#hosts/lab/index.js";
+import { joinCommands } from "#hosts/probe/index.js";
 import { type DetourOptions, openSshReach } from "#hosts/transport/index.js";
 import {
   err,
@@ -78,11 +79,12 @@ export function openHosts(request: HostsRequest): Result<OpenedHosts, Failure> {
   const admitted = admitFirst({ reach: maskAnswers(opened.value.reach), hostProgram }, request);
   const { reach, failed, leaveOut, lostLogins } = trackFailures(admitted);
   const sessionOf = probeSessions(reach);
+  const measure = excusePeers(buildMeasure(joinCommands(sessionOf)));
   const installed = new Set<HostId>();
   return ok({
     reach,
     sessionOf,
-    measure: spareKnownSilence(excusePeers(buildMeasure(sessionOf)), () => performance.now()),
+    measure: spareKnownSilence(measure, () => performance.now()),
     hostProgram,
     statusOf: async (host) => {
       const why = failed.get(`probe ${host}`)?.why;

@@ -5,7 +5,7 @@
  * cell by cell.
  * Not for: opening connections (`hosts/transport`), deciding what is expected (`plan/proof`), or acting on a mismatch (`apply/engine`).
  * Law: never throws and always terminates; a failed measurement has a reason and never counts as lost or delivered; a lost probe is
- * retried once; a reply from a different address does not count; no fleet value becomes shell text.
+ * retried once; a reply from a different address does not count; no fleet value becomes shell text unquoted.
  *
  * Folders:
  * - `state`: prints the network state of a host.
@@ -24,6 +24,7 @@ export { compareCells } from "./compare-cells.js";
 export { CONNECT_SCRIPT } from "./connect-script.js";
 export { findPods, type NodePods, type RunningPod } from "./find-pods.js";
 export { inParallel } from "./in-parallel.js";
+export { joinCommands } from "./join-commands.js";
 export { askKubeVips } from "./kube-vip-manifests.js";
 export type { MeasureOptions } from "./measure-cells.js";
 export { measureCells } from "./measure-cells.js";

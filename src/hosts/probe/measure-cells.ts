@@ -102,17 +102,17 @@ async function askOnce(sessionOf: SessionOf, host: HostId, { addresses, manner }
     if (probe.kind === "tcp") pairs.set(`${address}:${probe.port}`, to);
     else pings.push({ address, to, bytes: probe.kind === "full-size" ? probe.bytes : null });
   }
-  const readings = new Map<string, PairReading>();
-  for (const [bytes, some] of groupBy(pings, (ping) => ping.bytes)) {
-    const names = new Map(some.map(({ address, to }) => [address, to]));
+  const pinged = [...groupBy(pings, (ping) => ping.bytes)].map(([bytes, some]) => {
     const asked = { addresses: some.map(({ address }) => address), manner: { ...manner, bytes } };
-    for (const [address, reading] of await askPings(sessionOf, host, asked))
-      readings.set(names.get(address) ?? address, reading);
-  }
+    return rename(askPings(sessionOf, host, asked), new Map(some.map(({ address, to }) => [address, to])));
+  });
   const seconds = Math.ceil(manner.replyTimeoutMs / 1000);
-  for (const [pair, reading] of await askConnects(sessionOf, host, { pairs: [...pairs.keys()], seconds }))
-    readings.set(pairs.get(pair) ?? pair, reading);
-  return readings;
+  const connected = rename(askConnects(sessionOf, host, { pairs: [...pairs.keys()], seconds }), pairs);
+  return new Map((await Promise.all([...pinged, connected])).flatMap((readings) => [...readings]));
+}
+
+async function rename(asked: Promise<Readings>, names: ReadonlyMap<string, string>): Promise<Readings> {
+  return new Map([...(await asked)].map(([key, reading]) => [names.get(key) ?? key, reading]));
 }
 
 function readingOf(cell: Cell, reading: PairReading | undefined): CellReading {

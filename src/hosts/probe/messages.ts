@@ -19,6 +19,7 @@ export const say = {
   noSize: "the host's ping cannot set the don't-fragment bit",
   noLine: "the host returned no result for this address",
   otherScript: "the ping probe returned unexpected output",
+  cutShort: "one of its probes was killed",
   otherConnector: "the TCP probe returned unexpected output",
   pingEnded: (code: number, words: string): string => `ping exited ${code}: ${words.trim() || "no output"}`,
   connectorEnded: (code: number, words: string): string =>

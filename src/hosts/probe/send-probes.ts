@@ -20,24 +20,23 @@ const DISCARD_PORT = 9;
 /** The cluster's DNS answers for it without an upstream server. */
 const API_NAME = "kubernetes.default.svc.cluster.local";
 
-/** Sends each probe once, with one command for those that differ only in their destination. Never throws. */
+/** Sends each probe once, all at the same moment, with one command for those that differ only in their destination. Never throws. */
 export async function sendProbes<T extends PathProbe>(
   sessionOf: SessionOf,
   host: HostId,
   probes: readonly T[],
 ): Promise<readonly (readonly [T, PairReading])[]> {
-  const results: (readonly [T, PairReading])[] = [];
   const commandOf = ({ by, path }: T): string =>
     `${by === "closed-port" ? "tcp" : by} ${path.namespace} ${path.bytes}`;
-  for (const same of grouped(probes, commandOf)) {
+  const sent = grouped(probes, commandOf).map(async (same) => {
     const readings = await send(sessionOf, host, same[0], [...new Set(same.map(destinationOf))]);
-    for (const probe of same) {
+    return same.flatMap((probe): (readonly [T, PairReading])[] => {
       const reading = readings.get(destinationOf(probe));
       const hasArrived = probe.by === "closed-port" && reading?.kind === "lost" && reading.isRefused;
-      if (reading !== undefined) results.push([probe, hasArrived ? { kind: "delivered" } : reading]);
-    }
-  }
-  return results;
+      return reading === undefined ? [] : [[probe, hasArrived ? { kind: "delivered" } : reading]];
+    });
+  });
+  return (await Promise.all(sent)).flat();
 }
 
 /** Neither bash nor nc takes an IPv6 address in brackets. */

@@ -65,10 +65,12 @@ export function buildMeasure(sessions: SessionOf): MeasureCells {
     // No node waits for the timeouts of another host's pings.
     await inParallel([...groupBy(cells, ({ from }) => from)], AT_ONCE, async ([host, own]) => {
       const plain = own.filter(({ to }) => readWorkloadTarget(to) === null && !isOfHolder(to));
-      for (const reading of await measureCells(sessionOf, plain, options))
-        outcomes.set(nameOfCell(reading.cell), reading);
-      for (const [cell, outcome] of await measureFrom(sessionOf, host, bySender.get(host) ?? [], view))
-        keep(cell, outcome);
+      const [readings, ofOwnWorkloads] = await Promise.all([
+        measureCells(sessionOf, plain, options),
+        measureFrom(sessionOf, host, bySender.get(host) ?? [], view),
+      ]);
+      for (const reading of readings) outcomes.set(nameOfCell(reading.cell), reading);
+      for (const [cell, outcome] of ofOwnWorkloads) keep(cell, outcome);
     });
     for (const reading of await measureHolders(sessionOf, ofHolders)) keep(reading.cell, reading);
     return cells.map((cell) => ({ ...(outcomes.get(nameOfCell(cell)) ?? unmeasured("")), cell }));
