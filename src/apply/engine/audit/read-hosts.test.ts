@@ -15,6 +15,7 @@ function auditing(meanwhile?: (run: RunContext) => Promise<void>) {
       record: (host, answer, next) => {
         if (host === H1) learnt.push(answer === null ? next : `read, ${next}`);
       },
+      takeNarrowed: () => [],
       hasRead: () => true,
       judge: async () => ({ faults: [], remarks: [] }),
     };

@@ -97,8 +97,8 @@ scenes(
       { program: { isOfRoutes: true } },
       { result: DONE, story: expect.stringContaining("probe m1 repeated") },
     ],
-    "needs no second silence after a light change": [
-      { program: { light: { endsWatchEarly: true } } },
+    "needs no second silence after a change of routes": [
+      { program: { isOfRoutes: true } },
       { result: DONE, unchanged: [true] },
     ],
     "sends every probe again after any other change": [{}, { result: DONE, unchanged: [false] }],

@@ -101,7 +101,7 @@ async function finish(run: RunContext): Promise<Halt | null> {
   if (ill !== null) return halt(ill);
   const cells = last?.expected ?? expectedBefore(run, 1);
   const withinSeconds = patienceOf(last);
-  const isUnchanged = run.program.light !== undefined && run.program.boots === undefined;
+  const isUnchanged = run.program.isOfRoutes === true && run.program.boots === undefined;
   const answer = await measureWhole(run, { phase: last?.number ?? 0, cells, withinSeconds, isUnchanged });
   await note(run, "final-matrix", answer.what.join("; "));
   if (isAborted(run)) return ABORTED;

@@ -40,8 +40,8 @@ scenes(
       },
     ],
     "sends every probe each time": [{}, { result: times(3), unchanged: [false, false, false] }],
-    "of a light change sends the probes that must fail until two measurements in a row agree": [
-      { program: { light: { endsWatchEarly: true } }, probes: ["delivered", "lost", "delivered"] },
+    "of a change of routes sends the probes that must fail until two measurements in a row agree": [
+      { program: { isOfRoutes: true }, probes: ["delivered", "lost", "delivered"] },
       { result: times(3), unchanged: [false, false, false, false, true] },
     ],
     "counts their duration as settling": [{ takes: { probe: 1 } }, { result: times(3), seconds: 5 }],

@@ -126,7 +126,7 @@ export async function passGate(run: RunContext, ask: GateAsk): Promise<GateAnswe
 
 /** A route takes effect with the next packet. A path that it has opened shows in two measurements, even if an ARP reply is late. */
 function isPastSilence({ program }: RunContext, agreements: number): boolean {
-  return program.light !== undefined && agreements >= 2;
+  return program.isOfRoutes === true && agreements >= 2;
 }
 
 function endOf({ untilMs, failsAtMs = untilMs }: GateAsk, agreements: number): number {
