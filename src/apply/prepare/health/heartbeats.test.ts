@@ -15,7 +15,7 @@ async function ask(rows: string, request: Partial<HeartbeatRequest> = {}, sendsP
   const sessionOf = sessionsAnswering((host, script, words) => {
     if (script.includes("subnet.env")) return host === "s2" ? "" : "starting\n";
     if (!script.includes("curl"))
-      return host === "s1" ? null : rows.replaceAll(";", "\n").replaceAll("|", "\t");
+      return host === "s1" ? null : `${rows};`.replaceAll(";", `${words[0]}\n`).replaceAll("|", "\t");
     const urls = words.filter((_, at) => at % 2 === 1);
     sent.push(...urls);
     return "passed\n".repeat([...urls, ""].findIndex((url) => !url.endsWith("/up")));
@@ -64,6 +64,11 @@ it.each<[string, string, object | undefined]>([
 it.each<[string, string, string[]]>([
   ["by its port's name", pod("a", "50,1,3,HTTPS,http,,ok?a,b"), ["https://10.0.0.5:8080/ok?a,b"]],
   ["over IPv6", pod("a", "50,1,3,HTTP,80,,/", "|True|0|fd00::5"), ["http://[fd00::5]:80/"]],
+  [
+    "only to its own pod, whatever its path",
+    pod("a", `50,1,3,HTTP,80,,/\n${pod("b", "55,1,3,HTTP,81,,/up", "|True|0|10.0.0.6")}`),
+    ["http://10.0.0.5:81/up", "http://10.0.0.5:80/\npod"],
+  ],
   ["unless it is frequent", pod("a", "10,1,3,HTTP,80,,/"), []],
   ["unless it names a host or a header", pod("a", "50,1,3,HTTP,80,localhost,/"), []],
   ["unless its port is unknown", pod("a", "50,1,3,HTTP,admin,,/"), []],

@@ -1,3 +1,4 @@
+import { randomUUID } from "node:crypto";
 import type { Heartbeats } from "#apply/engine/index.js";
 import { ASK_KUBECTL } from "#hosts/discover/index.js";
 import { askHost, inParallel, type SessionOf, TOOL_PATH } from "#hosts/probe/index.js";
@@ -5,15 +6,19 @@ import type { HostId } from "#model/index.js";
 import type { HealthBaseline, Unready } from "./baseline.js";
 import { beatOf, POD_FIELDS, parsePod, sendRareProbes } from "./pod-probes.js";
 
-/** The kubelet reports every failed probe as an `Unhealthy` event (pkg/kubelet/prober/prober.go), long before the pod is unready. */
+/**
+ * The kubelet reports every failed probe as an `Unhealthy` event (pkg/kubelet/prober/prober.go), long before the pod is unready. Each row
+ * ends with the argument, because the path of a probe may be any text: a line in it must not pass for a pod at another address.
+ */
 const SCRIPT = `
 ${TOOL_PATH}
 ${ASK_KUBECTL}
-list() { fields=$1; shift; ask get "$@" -o "jsonpath={range .items[*]}$fields"'{"\\n"}{end}'; }
+mark=$1
+list() { fields=$1; shift; ask get "$@" -o "jsonpath={range .items[*]}$fields$mark"'{"\\n"}{end}'; }
 list 'lease{"\\t"}{.metadata.name}{"\\t"}{.spec.renewTime}' leases.coordination.k8s.io -n kube-node-lease &&
   list 'pod{"\\t"}${POD_FIELDS}' pods -A &&
   list 'failed{"\\t"}{.involvedObject.uid}{"\\t"}{.count}' events -A --field-selector reason=Unhealthy &&
-  echo complete
+  echo "complete$mark"
 `;
 
 /** k3s is ready before its flannel, and the old routes work until then. flannel writes this file once it has set up its network. */
@@ -93,9 +98,10 @@ async function askServers(
   sessionOf: SessionOf,
   servers: Members,
 ): Promise<{ readonly host: HostId; readonly rowsOf: (kind: string) => readonly Row[] } | null> {
+  const mark = randomUUID();
   for (const { host } of servers) {
-    const answer = await askHost(sessionOf, host, { script: SCRIPT, words: [], timeoutMs: TIMEOUT_MS });
-    const lines = answer.ok ? answer.value.stdout.split("\n") : [];
+    const answer = await askHost(sessionOf, host, { script: SCRIPT, words: [mark], timeoutMs: TIMEOUT_MS });
+    const lines = answer.ok ? answer.value.stdout.split(`${mark}\n`) : [];
     const rowsOf = (kind: string): readonly Row[] =>
       lines.filter((line) => line.startsWith(`${kind}\t`)).map((line) => line.split("\t").slice(1));
     if (lines.includes("complete")) return { host, rowsOf };

@@ -130,6 +130,25 @@ describe("the cluster health reported by a real API server", () => {
     expect(await beats("a", "without-lease")).toBeNull();
   });
 
+  it("takes no address from a probe's path or an owner's kind, and knows the pods of Jobs", async () => {
+    const asked: unknown[] = [];
+    await using web = createServer(({ url }, answer) => answer.end(String(asked.push(url))));
+    await once(web.listen(0, "127.0.0.1"), "listening");
+    const fields = `\tTrue\t0\t127.0.0.1\t\t\t55,1,3,HTTP,${Object(web.address()).port},,/other\t`;
+    const httpGet = { port: 81, path: `/\npod\tother\tdefault/odd-other\t${fields}` };
+    const containers = [{ name: "c", image: "none", readinessProbe: { httpGet } }];
+    const spec = { automountServiceAccountToken: false, containers };
+    const status = { conditions: [{ type: "Ready", status: "True" }] };
+    await server.write([
+      { ...ownedPod("odd-kind", fields), status },
+      { ...ownedPod("odd-path", "DaemonSet"), spec, status },
+      { ...ownedPod("odd-job", "Job"), status },
+    ]);
+    const beats = await beatsOf({ known: ["a"], nodes: [], pods: [] });
+    const names = [...(beats?.pods.values() ?? [])].flatMap(({ name }) => name.match(/odd-.*/) ?? []);
+    expect([names, asked]).toEqual([["odd-kind", "odd-path"], []]);
+  });
+
   it.each([
     ["Tue 2030-01-01 00:00:09 UTC", []],
     ["Tue 2030-01-01 00:00:11 UTC", [HOST]],

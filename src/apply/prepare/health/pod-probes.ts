@@ -7,11 +7,11 @@ const NAMED_PORTS = ".spec..ports[?(@.name)]";
 const PROBE =
   "{.periodSeconds},{.timeoutSeconds},{.failureThreshold},{.httpGet.scheme},{.httpGet.port},{.httpGet.host}{.httpGet.httpHeaders[0].name},{.httpGet.path}";
 
-/** What kubectl prints of a pod, for `parsePod`. */
+/** What kubectl prints of a pod, for `parsePod`. No free text, such as any owner's kind, comes before the address: it may have tabs. */
 export const POD_FIELDS = [
   "{.metadata.uid}",
   "{.metadata.namespace}/{.metadata.name}",
-  "{.metadata.ownerReferences[*].kind}",
+  ["Job", "Node"].map((kind) => `{.metadata.ownerReferences[?(@.kind=="${kind}")].kind}`).join(""),
   '{.status.conditions[?(@.type=="Ready")].status}',
   "{.status.containerStatuses[*].restartCount}",
   "{.status.podIP}",
