@@ -16,6 +16,8 @@ interface Story {
   /** Kubernetes reports harm from this second on. */
   readonly harmedFrom?: number;
   readonly logs?: (second: number) => HealthReading;
+  /** The health of a cluster whose API cannot be asked has no lag. */
+  readonly lag?: { readonly lagSeconds?: number };
   readonly given?: TimeLimits;
   readonly program?: Partial<RunProgram>;
 }
@@ -25,6 +27,7 @@ async function run({ beats = () => ({}), harmedFrom = Infinity, logs, given = {}
   const usual = buildProgram({ phases: 1, policy: { readsLogs: true, deadlineSeconds: 200 } });
   const program = changeTimeLimits({ ...usual, ...story.program }, given);
   if (!program.ok) throw new Error(program.error.message);
+  const { lag = { lagSeconds: 60 } } = story;
   const fleet = new FakeFleet(usual);
   const now = (): number => fleet.clock.monotonicMs() / 1000;
   const controller = new Controller(fleet);
@@ -35,7 +38,7 @@ async function run({ beats = () => ({}), harmedFrom = Infinity, logs, given = {}
         if (aspect === "logs") return logs?.(now()) ?? { kind: "healthy" };
         const isIll =
           aspect === "all" && now() > harmedFrom && usual.hosts.some((host) => fleet.isNew(host, 1));
-        return isIll ? { kind: "unhealthy", what: ["not ready"] } : { kind: "healthy", lagSeconds: 60 };
+        return isIll ? { kind: "unhealthy", what: ["not ready"] } : { kind: "healthy", ...lag };
       },
       heartbeats: async () => {
         const own = beats(now());
@@ -54,9 +57,20 @@ function web(beat: Partial<PodBeat>): Pick<Heartbeats, "pods"> {
 
 const complaints = (count: number): HealthReading => ({ kind: "unhealthy", what: [`${count} lost leader`] });
 
+const WITHOUT_API: Story = { beats: () => ({ renewals: new Map() }), lag: {} };
+const BEHIND_ROUTER: Story = { ...WITHOUT_API, program: { unseenHarm: "firewall" } };
+
 describe("A run", () => {
   it.each<[string, Story, number, string]>([
-    ["at once without Kubernetes", { beats: () => ({ renewals: new Map() }) }, 0, ""],
+    ["at once without Kubernetes", WITHOUT_API, 0, ""],
+    ["after a minute without Kubernetes if a router may hide harm", BEHIND_ROUTER, 60, "firewall"],
+    ["at once then with `--log-watch 0`", { ...BEHIND_ROUTER, given: { logWatchSeconds: 0 } }, 0, ""],
+    [
+      "at once then if no service has a log either",
+      { ...BEHIND_ROUTER, logs: () => ({ kind: "not-measured", why: "", isHopeless: true }) },
+      0,
+      "",
+    ],
     ["when the last node has renewed its Lease", {}, 10, "the next heartbeat of `n0`"],
     ["when the slowest probe has run", { beats: () => web({ dueSeconds: 90 }) }, 90, "probes of `web`"],
     [
@@ -135,6 +149,10 @@ describe("A run", () => {
   ])("is rolled back for harm that Kubernetes reports late, if %s", async (_, story) => {
     for (const given of [{}, { logWatchSeconds: 0 }])
       expect((await run({ harmedFrom: 50, ...story, given })).kind).toBe("rolled-back");
+  });
+
+  it("is rolled back for harm to etcd that a router hides, although the API cannot be asked", async () => {
+    expect((await run({ ...BEHIND_ROUTER, harmedFrom: 50 })).kind).toBe("rolled-back");
   });
 
   it("is rolled back for harm that at first only the logs show", async () => {

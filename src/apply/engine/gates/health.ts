@@ -64,17 +64,32 @@ export async function findIllness({ ports }: RunContext): Promise<string | null>
  * @returns null, or what is wrong with the cluster.
  */
 export async function awaitLastingHealth(run: RunContext): Promise<string | null> {
-  const { unseenHarm } = run.program;
   const startedMs = run.ports.clock.monotonicMs();
-  const ill =
-    (await awaitHealth(run, "forward")) ??
-    (unseenHarm === undefined ? null : await confirmHealth(run, startedMs, messages.unseenHarm(unseenHarm)));
+  const ill = (await awaitHealth(run, "forward")) ?? (await outlastRouters(run, startedMs));
   if (ill !== null) return ill;
   const healthyMs = run.ports.clock.monotonicMs();
   const evidence = rulesOfRun(run.program).needsHealthyCluster ? await awaitHeartbeats(run) : "absent";
   const hasWatched = await watchLogs(run, healthyMs);
   if (evidence === "missing") return confirmHealth(run, startedMs, messages.outlastingLag());
   return evidence === "seen" || hasWatched ? awaitHealth(run, "forward") : null;
+}
+
+/** As long as Kubernetes takes to give up a node. */
+const UNSEEN_HARM_SECONDS = 60;
+
+/**
+ * Gives harm that a router hides the time to show. If Kubernetes cannot be asked, etcd and the last matrix still show it, so the run waits
+ * wherever services run, unless the operator has set a time.
+ */
+async function outlastRouters(run: RunContext, sinceMs: number): Promise<string | null> {
+  const { unseenHarm, policy } = run.program;
+  if (unseenHarm === undefined) return null;
+  const hasServices = policy.readsLogs === true && !isHopeless(await run.ports.health("logs"));
+  return confirmHealth(run, sinceMs, messages.unseenHarm(unseenHarm), hasServices ? UNSEEN_HARM_SECONDS : 0);
+}
+
+function isHopeless(logs: HealthReading): boolean {
+  return logs.kind === "not-measured" && logs.isHopeless === true;
 }
 
 /**
@@ -88,8 +103,7 @@ async function watchLogs(run: RunContext, startedMs: number): Promise<boolean> {
   const { logWatchSeconds, readsLogs } = run.program.policy;
   if (logWatchSeconds === 0 && readsLogs !== true) return false;
   const first = await run.ports.health("logs");
-  const isHopeless = first.kind === "not-measured" && first.isHopeless === true;
-  const waits = logWatchSeconds > 0 ? !isHopeless : first.kind === "unhealthy";
+  const waits = logWatchSeconds > 0 ? !isHopeless(first) : first.kind === "unhealthy";
   const wait = () => (logWatchSeconds > 0 ? waitForLogs(run, startedMs) : awaitQuiet(run, first, startedMs));
   const logs = waits ? await wait() : first;
   if (logs === null) return true;
@@ -138,14 +152,20 @@ async function awaitQuiet(run: RunContext, first: HealthReading, startedMs: numb
  * as healthy.
  *
  * @param sinceMs when the last host changed, in monotonic milliseconds.
+ * @param seconds the time for a cluster that names no lag.
  * @returns null, or what is wrong with the cluster.
  */
-async function confirmHealth(run: RunContext, sinceMs: number, why: string): Promise<string | null> {
+async function confirmHealth(
+  run: RunContext,
+  sinceMs: number,
+  why: string,
+  seconds = 0,
+): Promise<string | null> {
   const { clock, health } = run.ports;
   const askedMs = clock.monotonicMs();
   const reading = await health("all");
   if (reading.kind !== "healthy") return awaitHealth(run, "forward");
-  const untilMs = sinceMs + (reading.lagSeconds ?? 0) * 1000;
+  const untilMs = sinceMs + (reading.lagSeconds ?? seconds) * 1000;
   if (askedMs >= untilMs) return null;
   return (await waitUntil(run, untilMs, { for: why })) ? awaitHealth(run, "forward") : null;
 }
