@@ -125,8 +125,7 @@ describe("the cluster health reported by a real API server", () => {
       pods: new Map([[uid, { name: "default/probed", failures: 3, seconds: 35, dueSeconds: 13 }]]),
       starting: [],
     });
-    status = 503;
-    expect((await beats("a"))?.pods.get(uid)?.dueSeconds).toBe(35);
+    for (status of [503, 302]) expect((await beats("a"))?.pods.get(uid)?.dueSeconds).toBe(35);
     expect(await beats("a", "without-lease")).toBeNull();
   });
 

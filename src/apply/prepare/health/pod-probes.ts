@@ -76,10 +76,13 @@ const USUAL_SECONDS = 11;
 
 const MOST_SENT = 32;
 
-/** Takes pairs of a timeout and a URL. Like a kubelet, it accepts any certificate and any status below 400. */
+/** Takes pairs of a timeout and a URL. Like a kubelet, it accepts any certificate. A redirect is left to the kubelet, which follows it. */
 const SEND_SCRIPT = `
 ${TOOL_PATH}
-while [ $# -gt 0 ] && curl -q -fgks --noproxy '*' -o /dev/null -m "$1" "$2"; do echo passed; shift 2; done
+while [ $# -gt 0 ] && status=$(curl -q -gks --noproxy '*' -o /dev/null -w '%{http_code}' -m "$1" "$2"); do
+  case $status in 2??) echo passed ;; *) break ;; esac
+  shift 2
+done
 `;
 
 const SEND_MS = 20_000;
