@@ -99,6 +99,24 @@ describe.each(FORMATS)("Under %s", (format) => {
   });
 });
 
+it("`rename` works for a host whose files are not laid out like its /etc", async () => {
+  const site = writeSite({
+    "change.yaml": "{ version: 1, changes: [{ hosts: h, rename: { e0: lan0 } }] }",
+    "pointsman.yaml": `version: 1
+name: flat
+hosts:
+  h: { os: debian, macs: { e0: "52:54:00:00:00:01" }, configuration: [{ ifupdown: flat/h.interfaces }] }
+segments: { lan: { ports: [{ host: h, link: e0 }] } }
+`,
+    "before/flat/h.interfaces": "auto e0\niface e0 inet static\n  address 10.0.0.3/24\n",
+  });
+  const { code, stdout } = await site.run(`${PLAN} --change change.yaml`);
+  expect(code).toBe(EXIT.done);
+  expect(JSON.parse(stdout).guarded.batches).toMatchObject([
+    [{ renames: [{ from: "e0", to: "lan0" }], files: { length: 2 } }],
+  ]);
+});
+
 it("A name may not lose the file that gives it", async () => {
   const { plan } = await planEdit("ifupdown", { [`before/${LINK}`]: naming("e0") });
   expect(plan).toMatchObject({ result: "refused", why: expect.stringContaining("no longer names it") });

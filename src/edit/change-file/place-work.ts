@@ -1,5 +1,7 @@
+import { isNamingFile } from "#formats/networkd/index.js";
 import {
   type ConfigurationTree,
+  etcOf,
   type Fleet,
   type FleetHost,
   findRootInTree,
@@ -132,11 +134,18 @@ function locate(
   file: WantedFile,
   tree: ConfigurationTree,
 ): { readonly file: RequestedFile; readonly isInTree: boolean } {
-  const root = file.path === undefined ? findRootInTree(host) : null;
-  const path = findPathInTree(host, tree, file) ?? (root === null ? null : `${root}${file.at}`);
+  const path =
+    findPathInTree(host, tree, file) ?? (file.path === undefined ? findNewPath(host, file.at) : null);
   if (path === null) return { file: { path: `generated:${host.id}${file.at}`, ...file }, isInTree: false };
   const old = tree.read(path);
   return { file: { ...file, path, ...(old !== null && { old }) }, isInTree: true };
+}
+
+/** The names of NICs are read from a host's copy of /etc, even if its other files are laid out differently. */
+function findNewPath(host: FleetHost, at: string): string | null {
+  const [root, etc] = [findRootInTree(host), etcOf(host)];
+  if (root !== null) return `${root}${at}`;
+  return etc !== null && at.startsWith("/etc/") && isNamingFile(at) ? at.replace("/etc", () => etc) : null;
 }
 
 /** Hosts that share a file in the config directory must all get the same text. */

@@ -1,4 +1,4 @@
-import { listNicNames, type NicName } from "#formats/networkd/index.js";
+import { isNamingFile, listNicNames, type NicName } from "#formats/networkd/index.js";
 import { originalTree } from "#formats/secrets/index.js";
 import type { LinkName } from "#model/index.js";
 import { type ConfigurationTree, etcOf, type FleetHost, overlayTree } from "#model/index.js";
@@ -23,7 +23,10 @@ export function findNameChange(
 ): NameChange | null {
   const etc = etcOf(host);
   if (etc === null || before.tree === null || after.tree === null) return null;
-  const copied = (requested.get(host.id)?.files ?? []).filter(({ at }) => at.startsWith("/etc/"));
+  // Any other file that the config directory has is edited in its own place, which may be outside this copy of /etc.
+  const copied = (requested.get(host.id)?.files ?? []).filter(
+    ({ at, old }) => at.startsWith("/etc/") && (old === undefined || isNamingFile(at)),
+  );
   const texts = new Map(copied.map(({ at, text }) => [at.replace("/etc", etc), text]));
   const [old, tree] = [originalTree(before.tree), overlayTree(originalTree(after.tree), texts)];
   const all = findRenamedNics(host, { tree, etc }, readFormat);
