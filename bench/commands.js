@@ -1,6 +1,6 @@
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { labDown, labNetworkWords } from "#hosts/lab/index.js";
 import { drawServers } from "./fleets/rack-servers.js";
 import { serveRacks } from "./fleets/served-racks.js";
@@ -11,6 +11,8 @@ import { cpuMsOf, PROGRAM, printDocument, run } from "./parts/booted-lab.js";
  * little. They have real kernels, files and OpenSSH servers, but no network daemon and no cluster. The change is a new route on each,
  * and is not written to their files.
  * `SIZES` and `COMMANDS` select the runs; what a selected command needs runs too. `PROGRAM` may name another build's `bin/pointsman`.
+ * Each result goes to standard error as it comes, and a command that fails does not end the run. `KEEP=DIRECTORY` keeps the checkout of
+ * each size with its snapshots, and a coarse CPU profile of each command.
  *
  * The hosts share this machine, so CPU time is counted by cgroup. `controllerCpuMs` includes the `ssh` processes, and `nodeCpuMs` does
  * not. The figures in `perHost` are means. Needs root.
@@ -18,6 +20,7 @@ import { cpuMsOf, PROGRAM, printDocument, run } from "./parts/booted-lab.js";
 const SIZES = process.env["SIZES"]?.split(",").map(Number) ?? [5, 30, 300];
 const CHOSEN = process.env["COMMANDS"]?.split(",");
 const POINTSMAN = process.env["PROGRAM"] ?? PROGRAM;
+const KEEP = process.env["KEEP"];
 const LAB = `commands-${process.pid}`;
 const PARTS = join(import.meta.dirname, "parts");
 
@@ -82,8 +85,21 @@ async function measureSize(size) {
     return results;
   } finally {
     await labDown(LAB);
+    if (KEEP !== undefined) cpSync(folder, resolve(KEEP, String(size)), { recursive: true, filter: isKept });
     rmSync(folder, { recursive: true, force: true });
   }
+}
+
+/** @param {Error} error */
+function describeFailure(error) {
+  if (error.name === "AbortError") throw error;
+  process.exitCode = 1;
+  return { failure: error.message.slice(-2000) };
+}
+
+/** @param {string} path */
+function isKept(path) {
+  return !/\/(?:client|server|empty-\w+)$/.test(path);
 }
 
 /** @param {Job} job */
@@ -116,13 +132,25 @@ async function proposeRoute({ checkout }, servers) {
  * @param {Site} site
  * @param {Job} job
  */
-async function time({ folder, checkout, hosts }, { words, exit = 0 }) {
+async function time({ folder, checkout, hosts }, { name, words, exit = 0 }) {
   const usage = join(folder, "usage.json");
   const settings = [`BENCH_USAGE=${usage}`, `XDG_STATE_HOME=${folder}/state`];
-  const node = [process.execPath, "--import", join(PARTS, "count-requests.js")];
+  const profile = [
+    "--cpu-prof",
+    "--cpu-prof-interval=10000",
+    `--cpu-prof-dir=${folder}`,
+    `--cpu-prof-name=${name}.cpuprofile`,
+  ];
+  const node = [
+    process.execPath,
+    ...(KEEP === undefined ? [] : profile),
+    "--import",
+    join(PARTS, "count-requests.js"),
+  ];
   const expecting = /** @type {const} */ (["sh", "-c", `"$@"; [ $? = ${exit} ]`, "sh"]);
   const [own, all, begun] = [cpuMsOf(LAB, "h1"), cpuMsOf(LAB, ""), Date.now()];
-  await run(checkout, labNetworkWords(LAB, "desk", [...expecting, "env", ...settings, ...node, ...words]));
+  const command = labNetworkWords(LAB, "desk", [...expecting, "env", ...settings, ...node, ...words]);
+  const failure = await run(checkout, command).then(() => null, describeFailure);
   const [ms, controllerCpuMs] = [Date.now() - begun, cpuMsOf(LAB, "h1") - own];
   const { logins, requests, ...ofNode } = JSON.parse(readFileSync(usage, "utf8"));
   const mean = (/** @type {number} */ sum) => Number((sum / hosts.length).toFixed(1));
@@ -132,6 +160,7 @@ async function time({ folder, checkout, hosts }, { words, exit = 0 }) {
     controllerCpuMs,
     ...ofNode,
     perHost: { cpuMs, logins: mean(logins), requests: mean(requests) },
+    ...failure,
   };
 }
 
