@@ -18,7 +18,10 @@ import { renderConfiguration, renderFirewall } from "./rack-servers.js";
 
 const ETC = { netplan: "", networkd: "systemd/", ifupdown: "network/" };
 
-/** Gives a namespace its own name, /sys, /run and /var/lib, hides this machine's kubectl, and starts sshd. Its /etc is an overlay already. */
+/**
+ * Gives a namespace its own name, /sys, /run and /var/lib, hides this machine's kubectl, and starts sshd. Its /etc is an overlay already.
+ * It sees only its own processes, or `ss -p` would cost each host more in a larger lab. The loop is their init.
+ */
 const SERVE = `hostname "$1"
 mount -t sysfs sysfs /sys
 mount -t tmpfs tmpfs /run
@@ -28,7 +31,12 @@ mkdir /run/sshd
 rm -rf /etc/netplan /etc/network /etc/systemd/network /etc/nftables.conf
 cp -r "$2/etc/$1/." /etc
 [ ! -e /etc/nftables.conf ] || nft -f /etc/nftables.conf
-exec /usr/sbin/sshd -f "$2/sshd_config" -E "$2/sshd.log"`;
+exec unshare --pid sh -ec '{
+  mount -t proc proc /proc
+  /usr/sbin/sshd -f "$1/sshd_config" -E "$1/sshd.log"
+  exec >/dev/null 2>&1
+  while :; do sleep 3600; done
+} &' sh "$2"`;
 
 /**
  * Builds racks of bare namespaces behind the router `core`, each with its config files and an OpenSSH server, but no network daemon. The
