@@ -69,8 +69,8 @@ const FORMATS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   },
   "0.5.0": {
     plan: "d732684eb7c2",
-    run: "7575cd77139b",
-    copy: "729fae20fe96",
+    run: "095f5392d8fa",
+    copy: "df257c4a5103",
     rollback: "9c00b19f3286",
     watch: "dd6a358e8570",
     snapshot: "88f0f68913e2",

@@ -8,6 +8,7 @@ import { passGate } from "./measure.js";
 
 const LINK: Awaited = { kind: "link", hosts: [H1] };
 const RESTART: Awaited = { kind: "restart", hosts: [H1], podNetworks: ["10.42.0.0/16"] };
+const VPN: Awaited = { kind: "tunnel", hosts: [], networks: ["100.64.0.0/10"] };
 const PING = cell("10.0.0.2");
 const NAS = { ...cell("10.0.0.50:2049"), controls: [H2] };
 const DNS = cell(nameTarget("own-dns", "any"));
@@ -107,14 +108,13 @@ scenes(
     ],
     "waits for a VPN that takes 20 s to find its peer": [
       {
-        ...failing([], cell("100.64.0.2"), cell(nameTarget("dns-server", "100.64.0.53"))),
-        program: { tunnelled: ["100.64.0.0/10"] },
+        ...failing([VPN], cell("100.64.0.2"), cell(nameTarget("dns-server", "100.64.0.53"))),
         probes: lostFor(8),
       },
       { result: true },
     ],
     "does not wait for it if a probe outside the tunnel fails": [
-      { ...failing([], cell("100.64.0.2"), PING), program: { tunnelled: ["100.64.0.0/10"] } },
+      failing([VPN], cell("100.64.0.2"), PING),
       EARLY,
     ],
     "does not wait for DNS without an election": [failing([], DNS), EARLY],

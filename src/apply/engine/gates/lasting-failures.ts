@@ -26,9 +26,6 @@ const AFTER_EARLIER_PHASE_MS = 60_000;
 /** A holder can fail over at any moment, whatever the phase does. */
 const ELECTION: Awaited = { kind: "election", hosts: [] };
 
-/** Any change on the way to its peer can make a VPN look for another path. WireGuard tries again after 15 s, and others take longer. */
-const TUNNEL: Awaited = { kind: "tunnel", hosts: [] };
-
 /** What the failures so far mean for a gate. */
 export type GateOutlook =
   /** No probe has failed in the last measurement. */
@@ -72,7 +69,7 @@ export function watchFailures(program: RunProgram, phase: RunPhase, nowMs: numbe
 }
 
 function buildFinder(program: RunProgram, phase: RunPhase): FindAwaited {
-  const { phases, movingAddresses, elected = [], tunnelled = [] } = program;
+  const { phases, movingAddresses, elected = [] } = program;
   const own = phase.awaited ?? [];
   const earlier = phases
     .flatMap(({ number, awaited = [] }) => (number < phase.number ? awaited : []))
@@ -90,13 +87,9 @@ function buildFinder(program: RunProgram, phase: RunPhase): FindAwaited {
       ...earlier.filter(({ podNetworks }) => isRecent || podNetworks !== undefined),
       ...(failing.some(isElected) ? [{ ...ELECTION, podNetworks: [] }] : []),
     ];
-    return failing.map((cell) => {
-      if (isElected(cell)) return ELECTION;
-      const found = pending.find(
-        ({ podNetworks }) => podNetworks === undefined || mayNeedCluster(cell, podNetworks, peers),
-      );
-      return found ?? (goesInto(cell, tunnelled) ? TUNNEL : undefined);
-    });
+    return failing.map((cell) =>
+      isElected(cell) ? ELECTION : pending.find((each) => mayMend(each, cell, peers)),
+    );
   };
 }
 
@@ -106,6 +99,11 @@ function findSteadyPeers({ phases }: RunProgram, { expected }: RunPhase): Readon
   const nodes = new Set(restarts.flatMap(({ before, after }) => [before, after].flatMap(internalIps)));
   const peers = expected.filter(({ to, controls }) => controls && !nodes.has(readCellTarget(to).address));
   return new Set(peers.map(({ to }) => to));
+}
+
+function mayMend({ networks, podNetworks }: Awaited, cell: Cell, peers: ReadonlySet<string>): boolean {
+  if (networks !== undefined) return goesInto(cell, networks);
+  return podNetworks === undefined || mayNeedCluster(cell, podNetworks, peers);
 }
 
 /** Pings of hosts and connections to peers in use do without the cluster. Any other probe may need it: even a DNS server can be a pod. */

@@ -137,7 +137,12 @@ const phase = z.object({
   gate: z.object({ consecutive: z.number(), settleSeconds: z.number(), timeoutSeconds: z.number() }),
   awaited: z
     .array(
-      z.object({ kind: z.enum(AWAITED_KINDS), hosts: z.array(host), podNetworks: strings.exactOptional() }),
+      z.object({
+        kind: z.enum(AWAITED_KINDS),
+        hosts: z.array(host),
+        podNetworks: strings.exactOptional(),
+        networks: strings.exactOptional(),
+      }),
     )
     .exactOptional(),
   expected: z.array(cell),
@@ -209,7 +214,6 @@ const program = z.object({
   movingAddresses: z.array(z.string()),
   elected: z.array(z.object({ hosts: z.array(host), addresses: strings })).exactOptional(),
   podNetworks: strings.exactOptional(),
-  tunnelled: strings.exactOptional(),
   tightClusters: strings.exactOptional(),
   quorums: z.array(quorum).exactOptional(),
   haHosts: z.array(host).exactOptional(),

@@ -24,4 +24,6 @@ export interface Awaited {
   readonly hosts: readonly HostId[];
   /** Set if it mends only the traffic of a cluster, whose pods are in these networks. It then does not make a NAS or a host answer. */
   readonly podNetworks?: readonly string[];
+  /** Set if it mends only the traffic into these networks. */
+  readonly networks?: readonly string[];
 }

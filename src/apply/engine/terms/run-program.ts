@@ -205,8 +205,6 @@ export interface RunProgram {
   readonly elected?: readonly ElectedOn[];
   /** Networks of pods whose routes flannel moves while the run goes on: no record holds them. Missing: nothing restarts. */
   readonly podNetworks?: readonly string[];
-  /** The networks that hosts reach through a VPN. Missing: none. */
-  readonly tunnelled?: readonly string[];
   /** Clusters that lose quorum if another member fails while one is down; missing: none. */
   readonly tightClusters?: readonly string[];
   /** The corosync and Ceph clusters that answered before the run; missing: none. */
@@ -216,7 +214,7 @@ export interface RunProgram {
   readonly policy: RunPolicy;
   /** Set if only routes of the main table change, which leaves each link and its neighbours as they were. */
   readonly isOfRoutes?: true;
-  /** What a router without a login may hide for a while, so that the end of the run must wait. */
+  /** The opposite of `awaited`: what may still break a probe that passes, behind a router without a login. The end of the run waits for it. */
   readonly unseenHarm?: "arp-entry" | "firewall";
   /** Only in the journals of release 0.4.0, whose hashes cover it. */
   readonly light?: { readonly endsWatchEarly: boolean };

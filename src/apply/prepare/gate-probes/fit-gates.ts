@@ -3,7 +3,7 @@ import { type Failure, ok, type Result, type Snapshot } from "#model/index.js";
 import type { Cell, CellReading } from "#model/probes/index.js";
 import type { OpenedHosts } from "../ports/opened-hosts.js";
 import { openAccepted } from "../program/accepted-cells.js";
-import { withTunnelled } from "../program/find-awaited.js";
+import { withAwaitedTunnels } from "../program/find-awaited.js";
 import { nameOfCell } from "../program/gates.js";
 import type { ReadyPlan } from "../program/ready-plan.js";
 import { surveyWorkloads, WORKLOADS } from "../workloads/survey-workloads.js";
@@ -39,7 +39,7 @@ export async function fitGates(
   const probed = withSwitchSteps(openAccepted(expectProbed(program, probes, readings), ready), steps, target);
   const hasBalancers = workloads.some(({ balanced = [] }) => balanced.length > 0);
   const covered = workloads.length === 0 ? [] : [noteWorkloads(probed, hasBalancers)];
-  return ok({ program: withTunnelled(probed, [live, target]), notes: [...notes, ...covered] });
+  return ok({ program: withAwaitedTunnels(probed, [live, target]), notes: [...notes, ...covered] });
 }
 
 /** A cell without a result is in no gate, so it is tried again, and the operator is told if that does not help. */

@@ -4,7 +4,7 @@ import type { PlanFile } from "#plan/file/index.js";
 import { buildSnapshot, type HostSketch } from "../../../../test/builders/fleet-builder.js";
 import { activationBy, PLAN_FIX } from "../../../../test/run/run-parts.js";
 import { clusterOf, programOf, readyBetween } from "../../../../test/run/sketched-run.js";
-import { withAwaited, withTunnelled } from "./find-awaited.js";
+import { withAwaited, withAwaitedTunnels } from "./find-awaited.js";
 
 const at = (...addresses: string[]): HostSketch => ({ links: { e0: { on: "lan", addresses } } });
 const USUAL = { a: at("10.0.0.1/24"), b: at("10.0.0.2/24") };
@@ -88,5 +88,8 @@ it.each([
 ])("The networks behind `%s` that a VPN may have to find again are %j", (link, expected) => {
   const links = { ...USUAL.a.links, [link]: { addresses: ["100.64.0.1/32"] } };
   const live = buildSnapshot({ a: { links, routes: [`100.64.0.2/32 dev ${link} table 52`] } });
-  expect(withTunnelled(programOf(plan(ROUTED)), [live]).tunnelled).toEqual(expected);
+  const { phases } = withAwaitedTunnels(programOf(plan(ROUTED)), [live]);
+  expect(phases.map(({ awaited }) => awaited?.find(({ kind }) => kind === "tunnel")?.networks)).toEqual([
+    expected,
+  ]);
 });

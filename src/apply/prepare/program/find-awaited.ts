@@ -88,18 +88,26 @@ export function withAwaited(program: RunProgram, ready: ReadyPlan): RunProgram {
   return { ...program, phases };
 }
 
-/** Notes the networks behind the VPNs in any of these states. Config files show none of a mesh VPN, so one state must be the live one. */
-export function withTunnelled(program: RunProgram, states: readonly Snapshot[]): RunProgram {
+/**
+ * Lets each phase await the VPNs in any of these states, since any change on the way to its peer can make one look for another path.
+ * WireGuard tries again after 15 s, and others take longer. Config files show none of a mesh VPN, so one state must be the live one.
+ */
+export function withAwaitedTunnels(program: RunProgram, states: readonly Snapshot[]): RunProgram {
   const hosts = [...new Set(states.flatMap((state) => [...state.hosts.values()]))];
-  const networks = hosts.flatMap(viewsOf).flatMap(({ links, addresses, routes }) => {
+  const behind = hosts.flatMap(viewsOf).flatMap(({ links, addresses, routes }) => {
     const tunnels = new Set(links.flatMap((link) => (ownerOfLink(link) === "VPN" ? link.name : [])));
     return [
       ...addresses.flatMap((address) => (tunnels.has(address.link) ? networkOf(address) : [])),
       ...routes.flatMap(({ link, destination }) => (link !== null && tunnels.has(link) ? destination : [])),
     ];
   });
-  const tunnelled = [...new Set(networks.filter(({ address }) => !isLinkLocalIp(address)).map(formatPrefix))];
-  return tunnelled.length === 0 ? program : { ...program, tunnelled };
+  const networks = [...new Set(behind.filter(({ address }) => !isLinkLocalIp(address)).map(formatPrefix))];
+  if (networks.length === 0) return program;
+  const tunnel: Awaited = { kind: "tunnel", hosts: [], networks };
+  const phases = program.phases.map((phase) =>
+    phase.awaited ? { ...phase, awaited: [...phase.awaited, tunnel] } : phase,
+  );
+  return { ...program, phases };
 }
 
 function on(host: string, kind: Kind | null): { readonly host: HostId; readonly kind: Kind | null } {
