@@ -46,6 +46,18 @@ describe("A maintenance window", () => {
     expect(longestSeconds({ ...program(), strategy: "rolling-stop", services })).toBe(3240);
   });
 
+  it.each([
+    [0, 1560],
+    [300, 1740],
+  ])(
+    "has time for the heartbeats, or for a log watch of %d s if that is longer",
+    (logWatchSeconds, seconds) => {
+      expect(longestSeconds({ ...program(), policy: { ...program().policy, logWatchSeconds } })).toBe(
+        seconds,
+      );
+    },
+  );
+
   it("must have valid syntax", () => {
     const wrong = checkWindow("tonight", program(), "2026-11-23T12:00:00.000Z");
     expect(wrong.ok ? null : wrong.error.kind).toBe("usage");
@@ -73,6 +85,6 @@ it("The window has time for the cluster to recover after each phase that moves a
   });
   const phases = runPhases({ turns: [batch("old"), batch("old", "new")] }, { turns: [batch("old")] }, {});
   expect(longestSeconds(programWith({ phases, policy: { ...TEST_POLICY, logWatchSeconds: 7 } }))).toBe(
-    2 * 120 + 3 * 60 + 2 * 20 + 7,
+    2 * 120 + 3 * 60 + 2 * 20 + 120,
   );
 });

@@ -34,7 +34,8 @@ export function longestSeconds({
     (restartBatches + moves + 1) * policy.healthTimeoutSeconds +
     boots.length * (rebootSecondsOf(policy) + policy.healthTimeoutSeconds) +
     (unseenHarm === undefined ? 0 : NODE_MONITOR_SECONDS) +
-    (policy.readsLogs ? LONGEST_WATCH_SECONDS : policy.logWatchSeconds)
+    // The heartbeats are awaited during the log watch, however short that is.
+    Math.max(LONGEST_WATCH_SECONDS, policy.logWatchSeconds)
   );
 }
 

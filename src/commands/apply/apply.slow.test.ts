@@ -154,7 +154,7 @@ describe("apply", () => {
     };
     const late = await stage.apply({ mayBegin, window: "00:00-01:00 UTC" });
     expect(messageOf(late)).toBe(
-      "This run may take up to 13 minutes from now, which does not fit in the maintenance window `00:00-01:00 UTC`. Nothing was changed.",
+      "This run may take up to 15 minutes from now, which does not fit in the maintenance window `00:00-01:00 UTC`. Nothing was changed.",
     );
     expect(stage.now()).toEqual(ALL_OLD);
     expect(reportOf(await stage.apply({ window: "00:00-02:00 UTC" })).outcome).toEqual({ kind: "done" });
