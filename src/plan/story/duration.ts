@@ -1,4 +1,5 @@
 import { groupBy } from "#model/index.js";
+import { buildDelayFinder } from "./delays.js";
 import type { PhaseEffects } from "./phase-effects.js";
 import type { Restart } from "./restarts.js";
 import type { SteppedPlan } from "./stepped-plan.js";
@@ -49,8 +50,11 @@ const RESTART_SECONDS: Readonly<Record<Restart["kind"], number>> = {
 export function buildEstimate(plan: SteppedPlan): (phase: PhaseEffects) => number {
   const always = USUAL.phase + USUAL.phasePerHost * countHosts(plan);
   const soaks = plan.clusters.length > 0 && (plan.guarded?.batches.length ?? 0) > 1;
-  return ({ number, guarded, restarts, stopped, interruptions }) => {
-    const settles = guarded.length + restarts.length + stopped.length + interruptions.length > 0;
+  const alwaysSettles = (plan.quorums ?? []).length > 0 || plan.fix !== undefined;
+  const listDelays = buildDelayFinder(plan);
+  return (phase) => {
+    const { number, guarded, restarts, stopped, isManual } = phase;
+    const settles = alwaysSettles || isManual || guarded.length + listDelays(phase).length > 0;
     const startsNodes =
       stopped.length > 0 && (plan.strategy !== "full-stop" || number === plan.phases.length);
     return (

@@ -6,6 +6,7 @@
  * Law: all of it is derived from a plan file and none is stored, so plans of older releases have it too.
  */
 
+export { buildDelayFinder } from "./delays.js";
 export { estimateRun, NODE_MONITOR_SECONDS, SETTLE_SECONDS } from "./duration.js";
 export { findStages, type NamedStage } from "./find-stages.js";
 export { cutsNodeLink, type HolderLoss, listHolderLosses } from "./holder-losses.js";

@@ -1,8 +1,9 @@
 import { type Host, type HostId, viewOf } from "#model/index.js";
-import { FAMILIES, familyOf, type Ip } from "#model/ip/index.js";
+import { familyOf, type Ip } from "#model/ip/index.js";
 import { findNodes, nodeAddressesOf } from "#model/nodes/index.js";
 import { clustersOf, placeOf } from "#plan/file/index.js";
 import { compileHost, routeOutput } from "#simulate/dataplane/index.js";
+import { viewsOf } from "./delays.js";
 import type { SteppedPlan } from "./stepped-plan.js";
 
 /**
@@ -31,10 +32,6 @@ export function findUnseenHarm(plan: SteppedPlan): UnseenHarm | null {
   const hasNewRouter = ({ id }: Host): boolean =>
     [...now(id)].some((gateway) => isForeign(gateway) && !old(id).has(gateway));
   return changed.some(hasNewRouter) ? "firewall" : null;
-}
-
-function viewsOf(host: Host): readonly Host[] {
-  return FAMILIES.map((family) => viewOf(host, family));
 }
 
 /** The gateways on each interface that has got its address from another interface or host. */

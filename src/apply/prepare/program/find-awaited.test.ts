@@ -1,10 +1,12 @@
 import { describe, expect, it } from "vitest";
 import type { RunProgram } from "#apply/engine/index.js";
 import type { PlanFile } from "#plan/file/index.js";
+import { findStages } from "#plan/story/index.js";
 import { buildSnapshot, type HostSketch } from "../../../../test/builders/fleet-builder.js";
 import { activationBy, PLAN_FIX } from "../../../../test/run/run-parts.js";
 import { clusterOf, programOf, readyBetween } from "../../../../test/run/sketched-run.js";
 import { withAwaited, withAwaitedTunnels } from "./find-awaited.js";
+import type { ReadyPlan } from "./ready-plan.js";
 
 const at = (...addresses: string[]): HostSketch => ({ links: { e0: { on: "lan", addresses } } });
 const USUAL = { a: at("10.0.0.1/24"), b: at("10.0.0.2/24") };
@@ -23,6 +25,15 @@ function listAwaited({ phases }: RunProgram): readonly string[] {
     ({ awaited }) => awaited?.map(({ kind, hosts }) => `${kind} ${hosts}`) ?? "anything",
   );
   return [...new Set(all)];
+}
+
+function settlesInEstimate({ plan, ends, steps }: ReadyPlan): boolean {
+  const [none, long] = [0, 100].map((settleSeconds) => {
+    const gate = { consecutive: 3, settleSeconds, timeoutSeconds: 120 };
+    const stages = findStages({ ...plan, ends, phases: steps.map((own) => ({ steps: own, gate })) });
+    return stages.reduce((sum, { seconds }) => sum + seconds, 0);
+  });
+  return none !== long;
 }
 
 describe("The gates of a run wait", () => {
@@ -61,6 +72,8 @@ describe("The gates of a run wait", () => {
     ["for a broken network to recover", plan(ROUTED, {}, { fix: PLAN_FIX }), ["repair a"]],
   ])("%s", (_, ready, expected) => {
     expect(listAwaited(programOf(ready))).toEqual(expected);
+    // The time that the plan states lets the same gates settle.
+    expect(settlesInEstimate(ready)).toBe(expected.length > 0);
   });
 
   it.each([
