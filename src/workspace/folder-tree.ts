@@ -22,7 +22,9 @@ import {
 } from "#model/index.js";
 import { findDanglingLink, isLeftBehind } from "./dangling-link.js";
 import { decodeHostFile, decodeText } from "./decode-text.js";
+import { SNAPSHOTS_FOLDER } from "./find-working-state.js";
 import { type ExpectedFile, say } from "./messages.js";
+import { parseSnapshotTime } from "./snapshot-time.js";
 import { pathOnDisk, type StoredTree } from "./stored-path.js";
 
 /** More than any configuration file of a host. */
@@ -176,7 +178,7 @@ function listBelow({ root }: Folder, below: string): readonly string[] {
     for (const entry of entriesOf(join(root, folder.path))) {
       const path = posix.join(folder.path, entry.name);
       if (!isFolder(entry, join(root, path))) found.push(path);
-      else if (!isOfTools(entry)) open.push({ path, above });
+      else if (!isOfTools(entry) && !isSnapshot(folder.path, entry)) open.push({ path, above });
     }
     if (found.length + open.length > MAX_FILES)
       throw new InputError(say.tooMany(join(root, below), MAX_FILES));
@@ -191,6 +193,11 @@ function isOfTools(entry: Dirent): boolean {
   return (
     /^\.(?:git|direnv)$/.test(entry.name) || (entry.isSymbolicLink() && /^result(?:-|$)/.test(entry.name))
   );
+}
+
+/** Each reading of the hosts leaves one, with twenty files for each host. They would soon be most of a listing, and then too many for it. */
+function isSnapshot(parent: string, { name }: Dirent): boolean {
+  return posix.basename(parent) === SNAPSHOTS_FOLDER && parseSnapshotTime(name.replace(/-lab$/, "")) !== null;
 }
 
 function realFolder(path: string): string | null {

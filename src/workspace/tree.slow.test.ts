@@ -105,6 +105,19 @@ describe.each(["folder", "git"] as const)("A file tree from a %s", (kind) => {
 });
 
 describe("A directory", () => {
+  it("lists no snapshots of the checkout, unless it is asked for one", () => {
+    const own = ["snapshots/20270109T133558Z", "snapshots/20270109T133558Z-lab"];
+    const others = ["backup/20270109T133558Z", "snapshots/before"];
+    for (const path of [...own, ...others]) {
+      mkdirSync(join(folder, path), { recursive: true });
+      writeFileSync(join(folder, path, "wiring.json"), "{}");
+    }
+    const tree = open("folder");
+    const listed = tree.list(".").filter((path) => path.endsWith("/wiring.json"));
+    expect(listed).toEqual(others.map((path) => `${path}/wiring.json`));
+    expect(tree.list("snapshots/20270109T133558Z")).toEqual(["snapshots/20270109T133558Z/wiring.json"]);
+  });
+
   it("that links to a parent directory is listed once", () => {
     symlinkSync("..", join(folder, "a", "b", "back"));
     expect(open("folder").list("a")).toEqual(["a/b/two ü\t.conf", "a/link", "a/one"]);

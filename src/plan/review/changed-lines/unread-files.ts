@@ -63,7 +63,9 @@ function listFiles(tree: ConfigurationTree): ReadonlySet<string> {
   const paths = listed.ok
     ? listed.value.filter((path) => !OF_TOOLS.test(path)).map((path) => path.normalize())
     : [];
-  const outputs = new Set(paths.flatMap((path) => /^(.+\/)hosts\/[^/]+\/addr\.json$/.exec(path)?.[1] ?? []));
+  const outputs = new Set(
+    paths.flatMap((path) => /^(.+\/)hosts\/[^/]+\/addr\.(?:json|txt)$/.exec(path)?.[1] ?? []),
+  );
   // A review marks its directory so.
   for (const path of paths)
     if (path.endsWith("/.gitignore") && textOf(tree, path) === "*\n") outputs.add(path.replace(/[^/]+$/, ""));
