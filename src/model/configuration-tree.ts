@@ -16,16 +16,30 @@ export interface ConfigurationTree {
 /** New texts of files by their paths; null deletes a file. */
 export type FileTexts = ReadonlyMap<string, string | null>;
 
-/** A file tree with files changed, created or deleted; the underlying one is not touched. */
+/** A file tree with files changed, created or deleted; the underlying one is not touched. `texts` must not change while it is in use. */
 export function overlayTree(tree: ConfigurationTree, texts: FileTexts): ConfigurationTree {
   const read = (path: string): string | null =>
     texts.has(path) ? (texts.get(path) ?? null) : tree.read(path);
+  let sorted: readonly string[] | undefined;
   const list = (folder: string): readonly string[] => {
+    sorted ??= [...texts.keys()].sort();
     const start = `${folder}/`.replace(/\/+/g, "/").replace(/^\.\//, "");
-    const created = [...texts.keys()].filter((path) => path.startsWith(start) && tree.read(path) === null);
+    const created = listStartingWith(sorted, start).filter((path) => tree.read(path) === null);
     return [...tree.list(folder), ...created].filter((path) => texts.get(path) !== null).sort();
   };
   return { read, list, host: tree.host };
+}
+
+/** A binary search, since a change may edit a file of every host, and each host lists many directories. */
+function listStartingWith(sorted: readonly string[], start: string): readonly string[] {
+  let [first, end] = [0, sorted.length];
+  while (first < end) {
+    const middle = (first + end) >> 1;
+    if ((sorted[middle] ?? "") < start) first = middle + 1;
+    else end = middle;
+  }
+  while (sorted[end]?.startsWith(start)) end += 1;
+  return sorted.slice(first, end);
 }
 
 /** Stands for the byte-order mark at the start of a host's file that was decoded from UTF-16: its text is not its bytes. */
