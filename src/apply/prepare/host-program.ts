@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import type { HostProgram, ProgramFile } from "#apply/engine/index.js";
 import { packagePath } from "#disk/index.js";
-import { sha256Of, withDefinitions } from "#model/index.js";
+import { cached, sha256Of, withDefinitions } from "#model/index.js";
 
 /** The folders of host/ whose files a host gets only if it needs them. */
 const SCRIPT_FOLDERS = ["activation", "lib", "requests", "steps"];
@@ -11,7 +11,7 @@ export function readHostProgram(): Required<Omit<HostProgram, "folderOf">> {
   const paths = SCRIPT_FOLDERS.flatMap((folder) => listFiles(folder).map((name) => `${folder}/${name}`));
   const scripts = new Map(paths.map((path) => [path, withDefinitions(readFile(path))]));
   const program = joinParts(paths);
-  const withScripts = (names: readonly string[]): ProgramFile => {
+  const addScripts = (names: readonly string[]): ProgramFile => {
     // A set visits what is added during the loop.
     const needed = new Set(names.filter((name) => scripts.has(name)));
     let text = program;
@@ -22,6 +22,10 @@ export function readHostProgram(): Required<Omit<HostProgram, "folderOf">> {
     }
     return { text, sha256: sha256Of(text) };
   };
+  // Most hosts of a fleet have the same scripts.
+  const known = new Map<string, ProgramFile>();
+  const withScripts = (names: readonly string[]): ProgramFile =>
+    cached(known, names.join(" "), () => addScripts(names));
   return { ...withScripts(paths), withScripts };
 }
 
