@@ -47,7 +47,7 @@ import {
   withOtherInputs,
 } from "#workspace/index.js";
 import { recordFiles } from "../checkout/record-files.js";
-import { verifyNetwork } from "../verify/verify.js";
+import { measureNetwork } from "../verify/verify.js";
 import { findKnownStates } from "./known-states.js";
 
 /** The fleet to inspect, and the snapshot directory for the results. */
@@ -123,14 +123,14 @@ export async function examine({
     await keep(new Map([...again.files, ...others, ...held, ...(await collectPools(sessionOf, servers))]));
     const network = openNetwork(source);
     if (!network.ok) return network;
-    const verified = await verifyNetwork(network.value, {
+    const measured = await measureNetwork(network.value, {
       sessionOf,
       hosts: null,
       hasPorts: true,
       hasFullSize: true,
     });
-    if (!verified.ok) return verified;
-    const { measurement } = verified.value;
+    if (!measured.ok) return measured;
+    const measurement = measured.value;
     const answers = await askArp(sessionOf, { ...withOtherInputs(network.value), measurement });
     await keep(
       new Map([

@@ -8,30 +8,26 @@ import {
 import {
   askComponents,
   askDnsServers,
-  askIpv6,
   inParallel,
-  measurePairs,
   rememberRefusals,
   type SessionOf,
 } from "#hosts/probe/index.js";
-import { type Failure, groupBy, type HostId, hasNoLogin, mapHosts, ok, type Result } from "#model/index.js";
+import { type Failure, type HostId, hasNoLogin, mapHosts, ok, type Result } from "#model/index.js";
 import { IPV4, IPV6 } from "#model/ip/index.js";
-import type { MeasuredPair, Measurement } from "#model/probes/index.js";
+import type { Measurement } from "#model/probes/index.js";
 import { reviseExpectations } from "#monitor/diagnose/index.js";
 import {
   evaluatePairs,
-  expectIpv6,
-  expectPairs,
   findMissingAddresses,
   findNeededComponents,
   membersWithComponents,
   type Verification,
   type VerifyScope,
-  withDuplicatesLost,
 } from "#monitor/verify/index.js";
 import { type Network, nodeAddressesIn } from "#simulate/boot/index.js";
 import { type NetworkSource, openWholeNetwork, seenFromHere } from "#workspace/index.js";
 import { findHost } from "../trace/find-host.js";
+import { listAwake, measureScope } from "./measure-scope.js";
 
 /** Which pairs are measured, and how. */
 export interface VerifyPart {
@@ -97,76 +93,44 @@ async function readComponents(
   };
 }
 
-/** No file has the addresses that routers hand out, so the hosts are asked for theirs. */
-async function withIpv6(
-  result: VerifyResult,
-  sessionOf: SessionOf,
-  scope: VerifyScope,
-): Promise<VerifyResult> {
-  const asked = await inParallel(listAwake(result), 32, async (host) => {
-    const addresses = await askIpv6(sessionOf, host);
-    return addresses === null ? [] : [[host, addresses] as const];
-  });
-  const answered = result.pairs.filter(
-    ({ probe, observed }) => probe.kind === "echo" && observed === "delivered",
-  );
-  const working = new Set(answered.map(({ from, to }) => `${from} ${to}`));
-  const now = new Map(asked.flat());
-  const expected = expectIpv6({
-    ...scope,
-    now,
-    reaches: (from, to) => working.has(`${from} ${to}`),
-  });
-  if (expected.length === 0) return result;
-  const ipv6 = withDuplicatesLost(await measurePairs(sessionOf, expected), now);
-  return {
-    ...result,
-    ipv6: evaluatePairs(reviseExpectations(result.network, ipv6, IPV6)),
-    measurement: { ...result.measurement, ipv6: ofSnapshot(ipv6, scope) },
-  };
-}
-
-/** A measurement is stored with a snapshot, and so holds only its addresses. */
-function ofSnapshot(pairs: readonly MeasuredPair[], { missing }: VerifyScope): readonly MeasuredPair[] {
-  return pairs.filter(({ to }) => missing?.has(to) !== true);
-}
-
-/** A host that could measure nothing is not waited for again. One without IPv4 has not been tried yet. */
-function listAwake({ pairs, senders }: VerifyResult): readonly HostId[] {
-  const tried = groupBy(pairs, ({ from }) => from);
-  return senders.filter(
-    (host) => tried.get(host)?.some(({ observed }) => observed !== "not-measured") ?? true,
-  );
-}
-
 async function queryDns(sessionOf: SessionOf, result: VerifyResult): Promise<Pick<Verification, "dns">> {
-  const asked = await inParallel(listAwake(result), 32, async (from) =>
+  const asked = await inParallel(listAwake(result.pairs, result.senders), 32, async (from) =>
     ((await askDnsServers(sessionOf, from)) ?? []).map((server) => ({ from, ...server })),
   );
   const dns = asked.flat();
   return dns.length === 0 ? {} : { dns };
 }
 
+/** What is measured, over sessions that stay open. */
+type OpenPart = VerifyPart & { readonly sessionOf: SessionOf };
+
 /**
- * Measures every pair of a network from the hosts themselves, over sessions that stay open, and compares the results with the
- * simulator. Changes nothing on the hosts. An unreachable host appears in the result with the reason. Only an unknown host name is a
- * failure.
+ * Measures every pair of a network from the hosts themselves, and compares the results with the simulator. Changes nothing on the hosts.
+ * An unreachable host appears in the result with the reason. Only an unknown host name is a failure.
  */
 export async function verifyNetwork(
   network: Network,
-  { sessionOf, ...part }: VerifyPart & { readonly sessionOf: SessionOf },
+  { sessionOf, ...part }: OpenPart,
 ): Promise<Result<VerifyResult, Failure>> {
   const scope = scopeOf(network, part);
   if (!scope.ok) return scope;
-  const pairs = await measurePairs(sessionOf, expectPairs(scope.value));
-  const at = new Date().toISOString().replace(/\.\d+Z$/, "Z");
-  const ipv4 = {
-    ...evaluatePairs(reviseExpectations(network, pairs, IPV4)),
+  const { ipv4, ipv6, measurement } = await measureScope(sessionOf, scope.value);
+  return ok({
+    ...evaluatePairs(reviseExpectations(network, ipv4, IPV4)),
+    ...(ipv6.length > 0 && { ipv6: evaluatePairs(reviseExpectations(network, ipv6, IPV6)) }),
     network,
     senders: scope.value.senders,
-    measurement: { at, pairs: ofSnapshot(pairs, scope.value) },
-  };
-  return ok(await withIpv6(ipv4, sessionOf, scope.value));
+    measurement,
+  });
+}
+
+/** The same without the comparison, which walks each lost pair several times. */
+export async function measureNetwork(
+  network: Network,
+  { sessionOf, ...part }: OpenPart,
+): Promise<Result<Measurement, Failure>> {
+  const scope = scopeOf(network, part);
+  return scope.ok ? ok((await measureScope(sessionOf, scope.value)).measurement) : scope;
 }
 
 function scopeOf(network: Network, { hosts: names, ...ways }: VerifyPart): Result<VerifyScope, Failure> {

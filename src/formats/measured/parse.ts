@@ -31,10 +31,12 @@ function readPair<To extends Ip>(pair: PairDocument, parse: (text: string) => To
   return { from: hostId(from), to: parseChecked(parse, to), probe: readProbe(pair), observed, why };
 }
 
+const ECHO: Probe = { kind: "echo" };
+
 function readProbe(pair: PairDocument): Probe {
   switch (pair.probe) {
     case "echo":
-      return { kind: "echo" };
+      return ECHO;
     case "full-size":
       return { kind: "full-size", bytes: pair.bytes };
     case "tcp":

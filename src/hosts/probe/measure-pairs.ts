@@ -1,4 +1,4 @@
-import { groupBy, type HostId } from "#model/index.js";
+import { cached, groupBy, type HostId } from "#model/index.js";
 import { formatIp, type Ip } from "#model/ip/index.js";
 import type { MeasuredPair, Probe, ProbedPair } from "#model/probes/index.js";
 import { askConnects } from "./ask-connects.js";
@@ -35,10 +35,17 @@ export async function measurePairs<Pair extends ProbedPair<Ip>>(
   pairs: readonly Pair[],
 ): Promise<readonly (Pair & MeasuredPair<Pair["to"]>)[]> {
   const openOnce = rememberRefusals(sessionOf);
-  const first = await askAll(openOnce, pairs, FIRST);
-  const lost = pairs.filter((pair) => first.get(pair)?.kind === "lost");
-  const again = await askAll(openOnce, lost, AGAIN);
-  return pairs.map((pair) => ({ ...pair, ...observe(again.get(pair) ?? first.get(pair)) }));
+  const readings = new Map<ProbedPair<Ip>, PairReading>();
+  const askAll = (some: readonly Pair[], patience: Patience) =>
+    inParallel([...groupBy(some, ({ from }) => from)], HOSTS_AT_ONCE, ([host, own]) =>
+      askOneHost({ sessionOf: openOnce, host, patience }, own, readings),
+    );
+  await askAll(pairs, FIRST);
+  const lost = pairs.filter((pair) => readings.get(pair)?.kind === "lost");
+  await askAll(lost, AGAIN);
+  // Most pairs share one reading.
+  const observed = new Map<PairReading | undefined, ReturnType<typeof observe>>();
+  return pairs.map((pair) => ({ ...pair, ...cached(observed, readings.get(pair), observe) }));
 }
 
 /** A host whose session failed is not retried, since each attempt takes the full timeout for a dead host. */
@@ -59,18 +66,6 @@ function observe(reading: PairReading | undefined): Omit<MeasuredPair, keyof Pro
   return { observed: kind, why: "", ...reason };
 }
 
-async function askAll<Pair extends ProbedPair<Ip>>(
-  sessionOf: SessionOf,
-  pairs: readonly Pair[],
-  patience: Patience,
-): Promise<ReadonlyMap<Pair, PairReading>> {
-  const hosts = [...groupBy(pairs, ({ from }) => from)];
-  const asked = await inParallel(hosts, HOSTS_AT_ONCE, ([host, own]) =>
-    askOneHost({ sessionOf, host, patience }, own),
-  );
-  return new Map(asked.flat());
-}
-
 interface Asking {
   readonly sessionOf: SessionOf;
   readonly host: HostId;
@@ -81,20 +76,17 @@ interface Asking {
  * Probe types run in sequence, because a session takes one command at a time. The session opener has its own timeout and reports why it
  * failed: with many hosts, queueing can take longer than a probe may.
  */
-async function askOneHost<Pair extends ProbedPair<Ip>>(
+async function askOneHost(
   asking: Asking,
-  pairs: readonly Pair[],
-): Promise<readonly (readonly [Pair, PairReading])[]> {
+  pairs: readonly ProbedPair<Ip>[],
+  readings: Map<ProbedPair<Ip>, PairReading>,
+): Promise<void> {
   await asking.sessionOf(asking.host).catch(() => undefined);
-  const readings: (readonly [Pair, PairReading])[] = [];
   for (const [way, some] of groupBy(pairs, ({ probe }) => wayOf(probe))) {
-    const answers = await askOneWay(asking, way, [...new Set(some.map(nameOf))]);
-    for (const pair of some) {
-      const reading = answers.get(nameOf(pair));
-      if (reading !== undefined) readings.push([pair, reading]);
-    }
+    const byName = groupBy(some, nameOf);
+    for (const [name, reading] of await askOneWay(asking, way, [...byName.keys()]))
+      for (const pair of byName.get(name) ?? []) readings.set(pair, reading);
   }
-  return readings;
 }
 
 /** What one command can probe: small packets, packets of one length, or any TCP ports. */

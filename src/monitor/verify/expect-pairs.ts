@@ -7,6 +7,7 @@ import {
   evaluateFlow,
   hasMixedMtus,
   ownedAddresses,
+  sortVerdicts,
   type Verdict,
   type World,
 } from "#simulate/dataplane/index.js";
@@ -72,20 +73,29 @@ interface Evaluation {
   readonly hasSizes: boolean;
 }
 
+const ECHO: Probe = { kind: "echo" };
+
 function expectPings(evaluation: Evaluation, from: HostId, to: Ip): readonly ExpectedPair[] {
-  const small = expectPair(evaluation, { from, to, probe: { kind: "echo" } });
+  const ping = { from, to, probe: ECHO };
   const formerOwner = evaluation.missing.get(to);
-  if (formerOwner !== undefined) return [{ ...small, owners: [formerOwner] }];
-  if (!evaluation.hasSizes || small.expected === "lost" || small.owners.includes(from)) return [small];
+  if (formerOwner !== undefined) return [{ ...expectPair(evaluation, ping), owners: [formerOwner] }];
+  if (!evaluation.hasSizes || evaluation.owners.get(to)?.includes(from))
+    return [expectPair(evaluation, ping)];
   const host = evaluation.world.indexOf.get(from) ?? 0;
-  const full = evaluateFlow(evaluation.world, { host, to, size: "full" }, false);
-  if (full.bytes === undefined) return [small];
-  const probe: Probe = { kind: "full-size", bytes: full.bytes };
-  return [small, { ...small, probe, verdicts: full.verdicts, expected: expectationOf(full.verdicts) }];
+  const { bytes, verdicts } = evaluateFlow(evaluation.world, { host, to, size: "full" }, false);
+  const expected = expectationOf(verdicts);
+  // That walk begins with a small ping, and ends there unless it is answered.
+  const small = expectPair(evaluation, ping, expected === "delivered" ? verdicts : undefined);
+  if (small.expected === "lost" || bytes === undefined) return [small];
+  return [small, { ...small, probe: { kind: "full-size", bytes }, verdicts, expected }];
 }
 
-/** The simulator's prediction for a small ping or a connection. */
-function expectPair({ world, owners }: Evaluation, pair: ProbedPair): ExpectedPair {
+/** The simulator's prediction for a small ping or a connection. `known` spares the walk. */
+function expectPair(
+  { world, owners }: Evaluation,
+  pair: ProbedPair,
+  known?: readonly Verdict[],
+): ExpectedPair {
   const host = world.indexOf.get(pair.from);
   const port =
     pair.probe.kind === "tcp" ? { port: { protocol: "tcp", number: pair.probe.port } as const } : {};
@@ -94,8 +104,9 @@ function expectPair({ world, owners }: Evaluation, pair: ProbedPair): ExpectedPa
   const verdicts: readonly Verdict[] =
     host === undefined || owning.length === 0
       ? ["unknown"]
-      : evaluateFlow(world, { host, to: pair.to, ...port }, false).verdicts;
-  return { ...pair, owners: owning, verdicts, expected: expectationOf(verdicts) };
+      : (known ?? sortVerdicts(evaluateFlow(world, { host, to: pair.to, ...port }, false).verdicts));
+  const { from, to, probe } = pair;
+  return { from, to, probe, owners: owning, verdicts, expected: expectationOf(verdicts) };
 }
 
 /**

@@ -1,5 +1,6 @@
 import {
   addressesOfLink,
+  groupBy,
   type Host,
   type HostId,
   type Invariant,
@@ -34,13 +35,14 @@ export function buildIsDesired(scene: Scene, working: readonly SceneFlow[]): (fl
     ...scene,
     snapshot: mapHosts(snapshot, (host) => tryOperation(host, { kind: "neighbour-flush", link: null })),
   };
-  const pinged = new Set(
-    working.flatMap(({ from, to, probe }) => (probe.kind === "echo" ? `${from} ${to}` : [])),
-  );
+  const pings = working.filter(({ probe }) => probe.kind === "echo");
+  const bySender = groupBy(pings, ({ from }) => from);
   // Only files can show that a low path MTU is intended.
   const isTooNarrow = ({ from, to, probe }: SceneFlow): boolean =>
-    probe.kind === "full-size" && !files.has(from) && pinged.has(`${from} ${to}`);
-  const usual = new Set(working.flatMap((flow) => kindOf(scene, flow) ?? []));
+    probe.kind === "full-size" &&
+    !files.has(from) &&
+    (bySender.get(from) ?? []).some((ping) => ping.to === to);
+  const usual = new Set(pings.flatMap((flow) => kindOf(scene, flow) ?? []));
   const isExpected = (flow: SceneFlow): boolean =>
     isNeighbour(scene, flow) ||
     isTooNarrow(flow) ||

@@ -1,4 +1,4 @@
-import type { Host } from "#model/index.js";
+import { cached, type Host } from "#model/index.js";
 import { IPV4, type Ip } from "#model/ip/index.js";
 import { type ClusterNode, nodeAddressOf, pairNodes } from "#model/nodes/index.js";
 import type { Measurement } from "#model/probes/index.js";
@@ -22,11 +22,13 @@ const MAX_SYMPTOMS = 400;
 
 /** Without a measurement, the model's result is used. That always applies to pods, which are never probed. */
 export function observe(scene: Scene, measurement: Measurement | undefined): Observed {
-  const ownersOf = (to: Ip): SceneFlow["owners"] => scene.ownersOf(to).map(({ id }) => id);
+  const owners = new Map<Ip, SceneFlow["owners"]>();
+  const listOwners = (to: Ip): SceneFlow["owners"] => scene.ownersOf(to).map(({ id }) => id);
   const pairs = scene.family === IPV4 ? measurement?.pairs : measurement?.ipv6;
   const measured = (pairs ?? []).map((pair) => ({
-    ...{ ...pair, isMeasured: true },
-    owners: ownersOf(pair.to),
+    ...pair,
+    isMeasured: true,
+    owners: cached(owners, pair.to, listOwners),
   }));
   const lost = measured.filter(({ observed }) => observed === "lost");
   const isSmallLost = new Set(
