@@ -25,9 +25,7 @@ export async function openAudit(run: RunContext): Promise<string | null> {
   run.ports.audit?.begin();
   const hosts = new Set(run.program.phases.flatMap(({ steps }) => steps.map(({ host }) => host)));
   const [failure] = await readHosts(run, [...hosts], { next: () => "others" });
-  if (failure !== undefined) return say.notRead(failure.host, failure.reply.why);
-  run.opening = { atMs: run.ports.clock.monotonicMs(), entries: run.ports.journal.entries().length };
-  return null;
+  return failure === undefined ? null : say.notRead(failure.host, failure.reply.why);
 }
 
 /**

@@ -8,9 +8,6 @@ import { filesOf } from "../terms/step-files.js";
 /** A host that a step has cut off must not hold up its gate, or its rollback. */
 const HASTY_MS = 4000;
 
-/** What others change after a reading is blamed on the next step, so an older reading is taken again. */
-const FRESH_MS = 5000;
-
 /** When and why hosts are read. */
 interface Occasion {
   /** Who is at work on a host from now on. */
@@ -68,17 +65,8 @@ export async function betweenReadings<Answer>(
   const guarded = new Set(steps.flatMap(({ host, guarded }) => (guarded === undefined ? [] : host)));
   const hosts = steps.map(({ host }) => host).filter((host) => run.clients.has(host));
   const read = (next: Occasion["next"]): Promise<unknown> => readHosts(run, hosts, { next, isHasty: true });
-  if (guarded.size === 0 && isJustOpened(run))
-    for (const host of hosts) run.ports.audit?.record(host, null, "proved");
-  else await read((host) => (guarded.has(host) ? "guarded" : "proved"));
+  await read((host) => (guarded.has(host) ? "guarded" : "proved"));
   const answer = await work();
   await read(() => "others");
   return answer;
-}
-
-/** Whether the run has only armed its hosts since their first readings. Arming a proved step changes nothing that a reading shows. */
-function isJustOpened({ opening, ports }: RunContext): boolean {
-  if (opening === undefined || ports.clock.monotonicMs() - opening.atMs > FRESH_MS) return false;
-  const since = ports.journal.entries().slice(opening.entries);
-  return since.every((entry) => "verb" in entry && entry.verb === "arm");
 }

@@ -18,7 +18,7 @@ export interface HostFindings {
 export interface HostAudit {
   /** Forgets all readings. The next ones show the hosts before the run. */
   readonly begin: () => void;
-  /** Takes the host's answer to `network`, or null if there is no new one. `next` is at work from now on. */
+  /** Takes the host's answer to `network`, or null if there is none. `next` is at work from now on. */
   readonly record: (host: HostId, answer: string | null, next: Actor) => void;
   /** The hosts whose readings have shown a lower MTU since the last call. */
   readonly takeNarrowed: () => readonly HostId[];

@@ -20,8 +20,6 @@ export interface RunContext {
   readonly deadlines: Map<string, Deadline>;
   /** The probes that disagreed in the last measurement. */
   readonly lastFailed: { cells: readonly Cell[] };
-  /** When this controller took the audit's first readings, and the length of the journal then. */
-  opening?: { readonly atMs: number; readonly entries: number };
   /** What the run has learnt by asking Kubernetes. */
   readonly cluster: {
     /** The server that answered last is asked first, so a server that is down costs one timeout, not one per request. */
