@@ -64,7 +64,7 @@ has_more_than_static() {
 reload_networkd() { # of version $1
   local code
   [ "$1" -ge 257 ] || keep_others static
-  { say "$boot" >"$R/reloaded.new"; } 2>/dev/null
+  { stamp_files >"$R/reloaded.new" || rm -f "$R/reloaded.new"; } 2>/dev/null
   networkctl reload >/dev/null 2>&1
   code=$?
   if [ "$1" -lt 257 ]; then
@@ -74,16 +74,27 @@ reload_networkd() { # of version $1
   fi
   return "$code"
 }
-# After a reload of which nothing had to be put back, the host runs on every file that is older than `reloaded`.
+# After a reload of which nothing had to be put back, the host runs on the files that `reloaded` lists.
 note_clean_reload() { [ ! -e "$R/reloaded.new" ] || mv -f "$R/reloaded.new" "$R/reloaded" 2>/dev/null || :; }
-# Prints the file with the time of the last such reload in this boot, or file $1 if that is newer.
-last_clean_reload() {
-  local last="$1" file paths
+# Whether networkd has had such a reload in this boot, and none of its files has been touched, added or removed since.
+is_as_reloaded() {
+  local stamps file paths
   list "$S/[rh]*/*/reloaded"
+  [ -n "$paths" ] && stamps=$(stamp_files) || return
   for file in $paths; do
-    if [ "$file" -nt "$last" ] && get "$file" && [ "$got" = "$boot" ]; then last=$file; fi
+    if get "$file" && [ "$got" = "$stamps" ]; then return 0; fi
   done
-  say "$last"
+  return 1
+}
+# A copy can be given any mtime, but no ctime: inode(7). Fails if a file cannot be listed.
+stamp_files() {
+  local folder
+  set --
+  for folder in /etc/systemd/network "$N" /usr/lib/systemd/network; do
+    if [ -d "$folder" ]; then set -- "$@" "$folder"; fi
+  done
+  say "$boot"
+  [ $# = 0 ] || find -L "$@" -type f ! -name '*pointsman*' -exec stat -L -c '%i %z %n' {} +
 }
 bond_ports() { ip -o link show type bond_slave 2>/dev/null | awk -F ': |@' '/[<,]SLAVE[,>]/ { print $2 }'; }
 # Older versions take the ports of a bond down at each start, even if they have joined already (networkd-setlink.c). So networkd is told

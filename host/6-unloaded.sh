@@ -69,12 +69,16 @@ compare_generated() { # OLD NEW
 # networkd keeps no copy of what it has read, only the times of the files (networkd-network.c, network_reload). So if one is newer than
 # its start, a second networkd loads them in namespaces of its own, where no packet can leave. What it sets there must be set here too.
 unloaded_by_networkd() {
-  local started=/run/systemd/units/invocation:systemd-networkd.service
+  local started=/run/systemd/units/invocation:systemd-networkd.service newer
   [ -h "$started" ] || return 0
   mkdir -p "$scratch" && touch -h -r "$started" "$scratch" || return 0
+  newer=$(find -L /etc/systemd/network "$N" -type f ! -name '*pointsman*' -newer "$scratch")
   # The trial would repeat the reload of an earlier run, except that a reload may pass over a `.netdev` file.
-  [ -n "$(find -L /etc/systemd/network "$N" -type f ! -name '*pointsman*' -newer "$scratch" \
-    '(' -path '*.netdev*' -o -newer "$(last_clean_reload "$scratch")" ')')" ] || return 0
+  case $newer in
+    '') return 0 ;;
+    *.netdev*) ;;
+    *) if is_as_reloaded; then return 0; fi ;;
+  esac
   compare_with_second_networkd
 }
 # Reports the links that networkd would give up, and sets tried to the state of the rest. Files in directory $1 replace the generated ones.
