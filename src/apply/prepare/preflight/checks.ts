@@ -27,7 +27,7 @@ import { unloadedLines } from "./checks/unloaded-lines.js";
 import { virtualAddress } from "./checks/virtual-address.js";
 import { workloads } from "./checks/workloads.js";
 
-/** All checks, in the order in which they are made: what needs no host first, the matrix last. */
+/** All checks, in the order of their results: what needs no host first, the matrix last. */
 export const CHECKS: readonly PreflightRule[] = [
   committed,
   consoleNoted,

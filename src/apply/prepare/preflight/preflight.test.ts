@@ -2,6 +2,7 @@ import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { setImmediate } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { HostRecord, HostStatus, PreflightCheck, RunPhase, RunProgram } from "#apply/engine/index.js";
 import { parseFleet } from "#formats/fleet/index.js";
@@ -101,6 +102,31 @@ describe("Before a run", () => {
     const context = contextWith({ statusOf });
     await preflight(context);
     expect(asked.sort()).toEqual(context.program.hosts.flatMap((host) => [host, host]).sort());
+  });
+
+  it("asks the hosts while its probes wait, but reads the clocks alone, and keeps the order of its results", async () => {
+    const events: string[] = [];
+    const isAsked = Promise.withResolvers<void>();
+    const sessionOf: SessionOf = async () =>
+      ok({
+        run: async ({ words }) => {
+          const isClock = words.includes("date +%s");
+          await setImmediate();
+          events.push(isClock ? "clock" : "question");
+          if (!isClock) isAsked.resolve();
+          return { kind: "ended", code: 0, stdout: "0", stderr: "" };
+        },
+        close: async () => undefined,
+      });
+    const measure: PreflightContext["measure"] = async () => {
+      events.push("probes");
+      await isAsked.promise;
+      return [];
+    };
+    const checks = await preflight(contextWith({ sessionOf, measure }));
+    expect(events).toEqual(["clock", "probes", "question"]);
+    const names = checks.map(({ name }) => name);
+    expect(names.filter((name) => PREFLIGHT_CHECKS.includes(name))).toEqual(PREFLIGHT_CHECKS);
   });
 
   it("only the checks that send traffic or need root can be skipped", async () => {

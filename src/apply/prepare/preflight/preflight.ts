@@ -9,12 +9,13 @@ import type {
   PreflightFinding,
   PreflightRule,
 } from "./checks/check.js";
+import { clockSkew } from "./checks/clock-skew.js";
 import { failed, nameOf, notApplicable } from "./checks/finding.js";
 import { say } from "./checks/messages.js";
 import { CHECKS } from "./checks.js";
 import { listUnusedWaivers, waive } from "./waivers.js";
 
-/** Names of the checks that can be skipped, in the order in which they are made. */
+/** Names of the checks that can be skipped, in the order of their results. */
 export const PREFLIGHT_CHECKS: readonly string[] = CHECKS.flatMap(({ name, isSkippable }) =>
   isSkippable ? name : [],
 );
@@ -26,7 +27,6 @@ const WORST_FIRST = ["failed", "warning", "skipped", "ok"] as const;
  * Changes nothing except installing the host program if it is missing. Never throws; a check that crashes has failed.
  */
 export async function preflight(context: PreflightContext): Promise<readonly PreflightCheck[]> {
-  const results: PreflightCheck[] = [];
   const { accepted = [], acceptedByPlan = [] } = context;
   const shared = {
     ...context,
@@ -35,9 +35,27 @@ export async function preflight(context: PreflightContext): Promise<readonly Pre
   };
   const isFix = context.program.fix !== undefined;
   const checks = CHECKS.filter(({ needsWorkingNetwork }) => !(isFix && needsWorkingNetwork));
-  for (const check of checks) results.push(...(await inspect(check, shared)));
+  const results = await inspectAll(checks, shared);
   const ofRun = accepted.filter((name) => !acceptedByPlan.includes(name) && !isOfRenewals(name));
   return [...results, ...listUnusedWaivers(results, ofRun)];
+}
+
+/**
+ * Probes that must fail take their whole timeout, so the checks that send probes run beside the others. They begin after the clocks have
+ * been read, because a request that waits for its turn would hide a skew.
+ */
+async function inspectAll(
+  checks: readonly PreflightRule[],
+  context: CheckContext,
+): Promise<readonly PreflightCheck[]> {
+  const results = new Map<PreflightRule, readonly PreflightCheck[]>();
+  const inTurn = async (some: readonly PreflightRule[]): Promise<void> => {
+    for (const check of some) results.set(check, await inspect(check, context));
+  };
+  const alone = checks.indexOf(clockSkew) + 1;
+  await inTurn(checks.slice(0, alone));
+  await Promise.all(grouped(checks.slice(alone), ({ sendsProbes }) => sendsProbes).map(inTurn));
+  return checks.flatMap((check) => results.get(check) ?? []);
 }
 
 function askedOnce(statusOf: PreflightContext["statusOf"]): PreflightContext["statusOf"] {

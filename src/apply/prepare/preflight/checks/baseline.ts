@@ -14,6 +14,7 @@ export const baseline: PreflightRule = {
   // A rollback must work in a broken network, so its review has its own baseline.
   appliesTo: ["proved", "guarded"],
   needsWorkingNetwork: true,
+  sendsProbes: true,
   look: async ({ program, measure, fleet }) => {
     // The run measures the same cells again once it has claimed the hosts.
     const measured = await measure(program.baseline, { isRepeated: true });

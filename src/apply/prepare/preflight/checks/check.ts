@@ -102,6 +102,8 @@ export interface PreflightRule {
   readonly needsWorkingNetwork?: true;
   /** It sends traffic or needs root, so `--skip-check` can turn it off. */
   readonly isSkippable?: true;
+  /** It may wait for probes that get no reply, so it runs beside the checks that only ask the hosts. */
+  readonly sendsProbes?: true;
   readonly look: (context: CheckContext) => Promise<readonly PreflightFinding[]>;
 }
 

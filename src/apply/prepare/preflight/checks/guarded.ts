@@ -12,6 +12,7 @@ export const newDns: PreflightRule = {
   isSkippable: true,
   // Only a guarded step changes DNS servers. A plan does not have the old ones, so a rollback tests them afterwards.
   appliesTo: ["guarded"],
+  sendsProbes: true,
   look: async ({ guardedSteps = [], measure, program }) => {
     const readings = await queryNewServers(measure, guardedSteps);
     if (readings.length === 0) return [notApplicable(say.onlyOthers("gets a new DNS server"))];

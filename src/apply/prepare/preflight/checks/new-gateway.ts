@@ -21,6 +21,7 @@ export const newGateway: PreflightRule = {
   isSkippable: true,
   appliesTo: ["proved", "guarded", "rollback"],
   needsWorkingNetwork: true,
+  sendsProbes: true,
   look: async ({ gatewaySwaps = [], measure }) => {
     if (gatewaySwaps.length === 0) return [notApplicable(say.noNewGateway)];
     const near = gatewaySwaps.filter(({ isOnLink }) => isOnLink);

@@ -9,6 +9,7 @@ export const peers: PreflightRule = {
   isSkippable: true,
   // A rollback has the probes of its run.
   appliesTo: ["proved", "guarded"],
+  sendsProbes: true,
   look: async ({ peersInUse = [], measure }) => {
     if (peersInUse.length === 0) return [notApplicable("No host has peers in use.")];
     const readings = await measure(peersInUse.map(cellOfPeer));
