@@ -8,9 +8,9 @@ NETWORKD_STATE=/run/systemd/netif
 # A state file mixes the servers and domains of the link's files with those of leases and routers (networkd-state-file.c), which come and
 # go. So a word counts if those files have it, if a program has set its key, or if it is an IPv4 address that the lease lacks. Only resolved
 # acts on the DNS settings. Versions before 250 do not say what a program has set, and none says it of DNSSEC: there it is what no file has.
-held_by_networkd() { # of links $1
+held_by_networkd() { # of links $1; $2 is the output of `runtime_keys`, if that is known
   local link index file keys=NTP told
-  told=$(runtime_keys)
+  told=${2-$(runtime_keys)}
   if [ -e /run/systemd/resolve/io.systemd.Resolve ]; then
     keys='NTP|DNS|DOMAINS|ROUTE_DOMAINS|LLMNR|MDNS|DNS_DEFAULT_ROUTE|DNS_OVER_TLS|DNSSEC|DNSSEC_NTA'
   fi

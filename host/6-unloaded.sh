@@ -32,9 +32,10 @@ report_held() { # TOOL FILE DIFFERENCES
 # netplan's daemon reads generated files. They are generated once more, elsewhere, and compared with those in use.
 unloaded_by_netplan() {
   local generator folder file used tried
-  used=$(grep -rhs '^NETWORK_FILE=.*/10-netplan-' "$NETWORKD_STATE/links" | cut -d = -f 2 && active_profiles | sed -n 's/^[^:]*:\(.*\/netplan-\)/\1/p')
+  used=$({ grep -rhs '^NETWORK_FILE=.*/10-netplan-' "$NETWORKD_STATE/links"; active_profiles; } |
+    sed -n 's/^NETWORK_FILE=//p; s/^[^:]*:\(.*\/netplan-\)/\1/p')
   [ -n "$used" ] || return 0
-  [ -n "$(find -L /etc/netplan /run/netplan /lib/netplan -name '*.yaml' -newer "$(first "$used")")" ] || return 0
+  [ -n "$(find -L /etc/netplan /run/netplan /lib/netplan -name '*.yaml' -newer "${used%%"$NL"*}")" ] || return 0
   for folder in etc run lib; do
     mkdir -p "$scratch/$folder" || return 0
     if [ -d "/$folder/netplan" ]; then cp -pRL "/$folder/netplan" "$scratch/$folder/" || return 0; fi
@@ -46,7 +47,8 @@ unloaded_by_netplan() {
     if [ -e "$file" ] && [ -e "$scratch$file" ]; then compare_generated "$file" "$scratch$file"; fi
   done
   for file in $(say "$used" | grep '[.]network$'); do
-    [ ! -e "$file" ] || [ ! -e "$scratch$file" ] || cmp -s "$file" "$scratch$file" || { try_second_networkd "$scratch$N" && break; }
+    [ ! -e "$file" ] || [ ! -e "$scratch$file" ] || cmp -s "$file" "$scratch$file" ||
+      { try_second_networkd "$(daemon=networkd daemon_links)" "$scratch$N" && break; }
   done
 }
 compare_generated() { # OLD NEW
@@ -81,10 +83,12 @@ unloaded_by_networkd() {
   esac
   compare_with_second_networkd
 }
-# Reports the links that networkd would give up, and sets tried to the state of the rest. Files in directory $1 replace the generated ones.
+# Reports those of the links $1 that networkd would give up, and sets tried to the state of the rest. Files in directory $2 replace the
+# generated ones.
 try_second_networkd() {
-  local daemon=networkd link
-  tried=$(for link in $(daemon_links); do describe_link "$link"; done | POINTSMAN_SCRATCH=1 POINTSMAN_GENERATED=$1 unshare -n -m /bin/sh "$0" unloaded)
+  local link
+  tried=$(for link in $1; do describe_link "$link"; done | POINTSMAN_SCRATCH=1 POINTSMAN_GENERATED=$2 unshare -n -m /bin/sh "$0" unloaded)
+  case $NL$tried in *"${NL}refused$TAB"*) ;; *) return 0 ;; esac
   for link in $(say "$tried" | sed -n "s/^refused$TAB//p"); do
     is_failed "$link" || say "unloaded${TAB}networkd$TAB$(real_file_of "$link")$TAB$link${TAB}refused$TAB-"
   done
@@ -94,8 +98,13 @@ try_second_networkd() {
 compare_with_second_networkd() {
   local daemon=networkd links link live tried
   links=$(daemon_links)
-  try_second_networkd ''
-  live=$(held_by_kernel "$links" networkd && sysctls_of_files "$links" && held_by_networkd "$links")
+  try_second_networkd "$links" ''
+  live=$(
+    held_by_kernel "$links" networkd
+    # Only those are compared that the files have set.
+    case $tried in *"${TAB}sysctl$TAB"*) sysctls_of_files "$links" ;; esac
+    held_by_networkd "$links"
+  )
   # Without an index, the links count as the same.
   live=$(say "$live" | grep -v "${TAB}link${TAB}index$TAB")
   tried=$(held_differences "$live" "$tried")
@@ -117,18 +126,19 @@ sysctls_of_files() ( # of links $1
     }'
 )
 describe_link() { # prints LINK KIND MAC FILE
-  local kind=veth file
+  local kind=veth file mac=''
   file=$(real_file_of "$1")
   [ "$file" != - ] || return 0
   if [ -d "/sys/class/net/$1/bridge" ]; then kind=bridge; elif is_virtual "$1"; then kind=netdev; fi
-  say "$1 $kind $(grep . "/sys/class/net/$1/address" || say -) ${file##*/}"
+  read -r mac <"/sys/class/net/$1/address"
+  say "$1 $kind ${mac:--} ${file##*/}"
 }
 real_file_of() { # link $1
-  local file folder
-  file=$(network_file_of "$1")
+  local name folder
+  name=$(network_file_of "$1") && name=$(real_name_of "${name##*/}")
   for folder in /etc/systemd/network "$N" /usr/lib/systemd/network; do
-    if [ -n "$file" ] && [ -e "$folder/$(real_name_of "${file##*/}")" ]; then
-      say "$folder/$(real_name_of "${file##*/}")"
+    if [ -n "$name" ] && [ -e "$folder/$name" ]; then
+      say "$folder/$name"
       return 0
     fi
   done
@@ -141,8 +151,8 @@ try_networkd() {
   umask 022
   mount -t tmpfs tmpfs "$NETWORKD_STATE" && mount -t sysfs -o ro sysfs /sys || return
   [ ! -d /run/dbus ] || mount -t tmpfs tmpfs /run/dbus || return
-  mkdir "$NETWORKD_STATE/network" && { [ ! -d "$N" ] || cp -pR "$N/." "$NETWORKD_STATE/network/"; } || return
-  mkdir -p "$N" && mount --bind "$NETWORKD_STATE/network" "$N" || return
+  mkdir -p "$N" "$NETWORKD_STATE/network" && cp -pR "$N/." "$NETWORKD_STATE/network/" || return
+  mount --bind "$NETWORKD_STATE/network" "$N" || return
   [ -z "${POINTSMAN_GENERATED:-}" ] || cp -pR "$POINTSMAN_GENERATED/." "$N/" || return
   printf '[Match]\nName=pointsman*\n[Link]\nUnmanaged=yes\n' >"$N/00-0pointsman.network"
   # Nobody answers here, so networkd is spared the wait for duplicates, leases and routers, and can report when it is done.
@@ -153,12 +163,11 @@ try_networkd() {
       veth) ip link add "$link" type veth peer name "pointsman$count" && ip link set dev "pointsman$count" up ;;
       bridge) ip link add "$link" type bridge ;;
     esac
-    ip link set dev "$link" address "$mac"
-    ip link set dev "$link" up
+    ip link set dev "$link" address "$mac" up || ip link set dev "$link" up
     links=$links$link$NL
     mkdir -p "$N/$file.d"
     # A copy has neither the driver nor the path of the real link.
-    grep -qs . "$N/$file.d/zz-pointsman-match.conf" ||
+    [ -s "$N/$file.d/zz-pointsman-match.conf" ] ||
       printf '%s\n' '[Network]' DHCP=no IPv6AcceptRA=no '[Match]' Name= MACAddress= PermanentMACAddress= Driver= Path= Type= Kind= Property= \
         >"$N/$file.d/zz-pointsman-match.conf"
     say "Name=$link" >>"$N/$file.d/zz-pointsman-match.conf"
@@ -173,7 +182,7 @@ try_networkd() {
     /^\001/ { all = 1; next }
     !all { blank[$1, $2, $3] = $4; next }
     $2 == "neighbour" || ($1, $2, $3) in blank && blank[$1, $2, $3] != $4'
-  held_by_networkd "$links"
+  held_by_networkd "$links" ''
   for link in $links; do
     # A copy has no hardware, so it refuses these sections whatever they say.
     if is_failed "$link" && ! network_texts "$(network_file_of "$link")" | grep -qE '^\[(SR-IOV|CAN|IPoIB|.*MultiQueueing)\]'; then
@@ -186,18 +195,18 @@ try_networkd() {
 # networkd gives up a link if the kernel refuses one of its settings, and no rollback helps while the line stays in its file.
 is_failed() { # link $1
   local index
-  read -r index <"/sys/class/net/$1/ifindex" && grep -qsx ADMIN_STATE=failed "$NETWORKD_STATE/links/$index"
+  read -r index <"/sys/class/net/$1/ifindex" && get "$NETWORKD_STATE/links/$index" && within ADMIN_STATE=failed "$got"
 }
 # Waits until networkd, the child of process $1, has configured the links $2. One that never gets so far, as a bridge without ports, has its
 # static settings once networkd stays idle.
 until_tried() {
   local idle=0 child states
-  while [ "$idle" -lt 12 ] && [ -d "/proc/$1" ] && ! grep -q ') Z' "/proc/$1/stat"; do
+  while [ "$idle" -lt 12 ] && get "/proc/$1/stat" && [ "${got#*') Z'}" = "$got" ]; do
     pause
     read -r child _ <"/proc/$1/task/$1/children"
+    if is_asleep "${child:-$1}" && are_configured "$2"; then return; fi
     states=$(grep -rhs '^ADMIN_STATE=' "$NETWORKD_STATE/links")
     if ! is_asleep "${child:-$1}"; then states=pending; fi
-    if [ "$states" != pending ] && are_configured "$2"; then return; fi
     case $states in
       '' | *pending* | *initialized*) idle=0 ;;
       *configuring*) idle=$((idle + 1)) ;;
