@@ -18,7 +18,7 @@ grep -q 1 /proc/sys/net/ipv4/ip_forward /proc/sys/net/ipv6/conf/all/forwarding &
 # The user and password of a URL go first, because they may have characters that end a match.
 while [ $# -ge 2 ]; do
   for file in $1; do
-    if [ -f "$file" ]; then sed 's|://[^[:blank:]/]*@|://|; s/#.*//' "$file" | grep -oE -e "$2" | head -n 200 | sed "s|^|held $file |"; fi
+    if [ -f "$file" ]; then sed 's|://[^[:blank:]/]*@|://|; s/#.*//' "$file" | grep -oE -e "$2" | sed "s|^|held $file |; 200q"; fi
   done
   shift 2
 done

@@ -23,3 +23,17 @@ it.each([
   const tables = parseTables(printed);
   expect({ tracked: tables?.tracked.length, unread: tables?.unread }).toEqual(expected);
 });
+
+it.each([
+  [2, []],
+  [5, ["more 3"]],
+  [50, ["more 18"]],
+])("Of a table with %i rows, a limit of two prints two, and counts up to twenty", (rows, more) => {
+  const printed = withFiles({ table: `ipv4 2 ${ENTRY}\n`.repeat(rows) }, (folder) => {
+    const script = readFileSync(packagePath("host/read/traffic.sh"), "utf8")
+      .replaceAll("/proc/net/nf_conntrack", join(folder, "table"))
+      .replace("/proc/net/$table", "/dev/null");
+    return execFileSync("sh", ["-s", "2"], { input: script, encoding: "utf8" });
+  });
+  expect(printed.match(/^(tracked|more) .*/gm)).toEqual([`tracked ${ENTRY}`, `tracked ${ENTRY}`, ...more]);
+});

@@ -28,6 +28,19 @@ it("The collecting script gives the peers of WireGuard without a secret key, and
 });
 
 it.each([
+  ["prints JSON is read", `echo '{"nftables": []}'`, '{"nftables": []}\n'],
+  [
+    "was built without JSON is not",
+    `case $1 in -V) echo 'json: no' ;; *) echo 'table ip a {' ;; esac`,
+    undefined,
+  ],
+])("A host whose nft %s", (_, nft, text) => {
+  const tools = `nft() { ${nft}; }\ngrep() { case $* in *kallsyms*) ;; *) command grep "$@" ;; esac; }\n`;
+  const input = STAND_INS + tools + readCollectScript();
+  expect(parseHost(execFileSync("sh", { input, encoding: "utf8" })).files.get("nft.json")).toBe(text);
+});
+
+it.each([
   ["has no nf_tables holds no rules", "netif_receive_skb", true],
   ["has nf_tables is not read", "nft_do_chain netif_receive_skb", false],
   ["hides its symbols is not read", "", false],

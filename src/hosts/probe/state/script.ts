@@ -121,8 +121,9 @@ done
 PATH=$PATH:$k3s/aux:$k3s
 { has nft && has ipset; } || add_node_tools
 has ipset || borrow_ipset
-if nft -V 2>/dev/null | grep -q 'json:.*no'; then nft=nft-with-json; else nft=nft; fi
-nf_rules nft.json $nft -j list ruleset
+if has nft && out=$(nft -j list ruleset 2>/dev/null) && case $out in '{'*) ;; *) false ;; esac; then show "$out" 'file nft.json'
+elif nft -V 2>/dev/null | grep -q 'json:.*no'; then nf_rules nft.json nft-with-json
+else nf_rules nft.json nft -j list ruleset; fi
 rules ipset.txt ipset save
 settings() {
   file=$1 folder=$2 out=; shift 2
@@ -144,7 +145,7 @@ links=$(ip -d -o link show 2>/dev/null)
 if has wg; then case $links in *' wireguard '* | *' tun '* | '') rules wireguard.txt peers ;; esac
 else case $links in *' wireguard '*) echo 'lacks wireguard.txt no-tool' ;; esac; fi
 programs=$(
-  printf '%s\\n' "$links" | sed -n 's/^[0-9]*: \\([^:@]*\\).* xdp[a-z]* .*/\\1 xdp/p'
+  case $links in *' xdp'*) printf '%s\\n' "$links" | sed -n 's/^[0-9]*: \\([^:@]*\\).* xdp[a-z]* .*/\\1 xdp/p' ;; esac
   for link in $(tc qdisc show 2>/dev/null | awk '$2 == "clsact" || $2 == "ingress" { print $5 }'); do
     { tc filter show dev "$link" ingress; tc filter show dev "$link" egress; } 2>/dev/null | awk -v link="$link" '
       / bpf chain [0-9]+ *$/ { seen = 1; next }
