@@ -12,16 +12,17 @@ import {
 import { shellQuote, singleQuote } from "#model/text/index.js";
 import { DISTRIBUTIONS, KNOWN_DISTRIBUTIONS, servicesOf } from "./distribution.js";
 import { CHECKING_TOOLS, NETWORK_TOOLS, PRIVATE_FILES, TOOL_FACTS } from "./format-facts.js";
+import { memoized } from "./memoized.js";
 import { LIST_RENAMED_UNITS } from "./node-unit.js";
 
 /** A script of host/ with what it uses of the definitions below. They follow its opening comment, so that `#!` stays first. */
-export function withDefinitions(script: string): string {
+export const withDefinitions = memoized((script: string): string => {
   const used = [...defineSoftware(), ...defineDistributions(), ...defineFormats()].filter(({ name }) =>
     new RegExp(`\\b${name}\\b`).test(script),
   );
   const comment = /^(?:#.*\n)*/.exec(script)?.[0] ?? "";
   return comment + used.map(({ text }) => `${text}\n`).join("") + script.slice(comment.length);
-}
+});
 
 interface Definition {
   readonly name: string;

@@ -69,7 +69,8 @@ export function extendHistory(
   if (reading === null)
     return BLAME.indexOf(next) > BLAME.indexOf(history.by) ? { ...history, by: next } : history;
   const old = new Map(history.facts);
-  const isUnread = (key: string): boolean => reading.unread.includes(factOfKey(key).kind);
+  const isUnread = (key: string): boolean =>
+    reading.unread.length > 0 && reading.unread.includes(factOfKey(key).kind);
   const now = new Map(
     [...reading.facts]
       .filter(([key]) => !isUnread(key))

@@ -1,17 +1,18 @@
+import { memoized } from "#model/index.js";
 import type { ObservedFact } from "./fact.js";
 
 /** Routers set these through their advertisements, and a module sets `nf_log` when it is loaded. */
 const OTHERS_SYSCTLS =
   /^net\/ipv6\/(?:conf\/[^/]+\/(?:mtu|hop_limit)|neigh\/[^/]+\/(?:base_reachable|retrans)_time.*)$|\/nf_log\//;
 
-/** A line of `grep -H` in /proc/sys. */
-export function parseSysctl(line: string): readonly ObservedFact[] {
+/** A line of `grep -H` in /proc/sys. Most lines of a reading are such, and the same on every host. */
+export const parseSysctl = memoized((line: string): readonly ObservedFact[] => {
   const [path, value] = splitAtColon(line);
   if (OTHERS_SYSCTLS.test(path)) return [];
   const [, link = ""] = /^net\/[^/]+\/(?:conf|neigh)\/([^/]+)\//.exec(path) ?? [];
   const name = path.replaceAll(/[./]/g, (mark) => (mark === "." ? "/" : "."));
   return [{ kind: "sysctl", link: link === "all" || link === "default" ? "" : link, name, value }];
-}
+});
 
 function splitAtColon(line: string): readonly [string, string] {
   const at = line.indexOf(":");
