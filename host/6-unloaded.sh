@@ -160,8 +160,8 @@ try_networkd() {
   while read -r link kind mac file; do
     count=$((count + 1))
     case $kind in
-      veth) ip link add "$link" type veth peer name "pointsman$count" && ip link set dev "pointsman$count" up ;;
-      bridge) ip link add "$link" type bridge ;;
+      veth) ip link add name "$link" type veth peer name "pointsman$count" && ip link set dev "pointsman$count" up ;;
+      bridge) ip link add name "$link" type bridge ;;
     esac
     ip link set dev "$link" address "$mac" up || ip link set dev "$link" up
     links=$links$link$NL
