@@ -3,9 +3,11 @@
 # The arguments are pairs: patterns of files, and an expression for the lines of those that may hold the name of a server.
 
 exec 2>/dev/null
-ip -o addr show | sed 's/^/address /'
-ip -4 route show | sed 's/^/route4 /'
-ip -6 route show | sed 's/^/route6 /'
+{
+  echo @address && ip -o addr show
+  echo @route4 && ip -4 route show
+  echo @route6 && ip -6 route show
+} | awk '/^@/ { kind = substr($0, 2); next } { print kind, $0 }'
 # The addresses of these clients may look static. Any user can fake a command line, which only leads to one more question.
 grep -lsxE 'dhclient|udhcpc|busybox' /proc/[0-9]*/comm | while read -r file; do
   # Unlike its namespace's link, this file of another user's process can be read.

@@ -25,11 +25,11 @@ export async function fitGates(
   hosts: OpenedHosts,
   skipped: readonly string[],
 ): Promise<Result<FittedRun, Failure>> {
-  const survey = await surveyFleet(hosts.sessionOf, live, ready.plan, program);
+  const [survey, workloads] = await Promise.all([
+    surveyFleet(hosts.sessionOf, live, ready.plan, program),
+    skipped.includes(WORKLOADS) ? [] : surveyWorkloads(hosts.sessionOf, ready.plan, program),
+  ]);
   if (!survey.ok) return survey;
-  const workloads = skipped.includes(WORKLOADS)
-    ? []
-    : await surveyWorkloads(hosts.sessionOf, ready.plan, program);
   const probes = findGateProbes(ready, program, { live, survey: survey.value, workloads, skipped });
   const cells = probes.flatMap(({ baseline }) => baseline);
   // A fix starts in an outage: silent hosts are expected, and time is short.
