@@ -115,6 +115,8 @@ with_words() { # calls $1 with the words of $line
 }
 has_iproute2() { ip -batch /dev/null 2>/dev/null; } # and not the `ip` of busybox
 has_systemd() { [ "${POINTSMAN_TIMER:-systemd}" = systemd ] && [ -d /run/systemd/system ]; }
+# Whether service $1 is running. systemd keeps this link from its start to its end (unit.c, unit_export_state_files), and asking costs more.
+is_running() { [ -h "/run/systemd/units/invocation:$1.service" ] || systemctl is-active -q "$1"; }
 is_openwrt() { command -v ubus >/dev/null; }
 is_own_network() { [ /proc/self/ns/net -ef /proc/1/ns/net ] || [ "$(readlink /proc/self/ns/net)" = "$(readlink /proc/1/ns/net)" ]; }
 

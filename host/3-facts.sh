@@ -53,6 +53,7 @@ mixed { part = $1 !~ /^[0-9]+:$/ ? "routes" : $3 ~ /^inet6?$/ ? "addresses" : $3
 part == "keep" && /\// { pods[network_bits($0)]; next }
 part == "touched" || part == "keep" || part == "named" { set[part, part == "named" ? plain($0) : $0]; next }
 part == "asked" { asked[$0]; next }
+part == "facts" { print; next }
 { gsub(/\\\t/, " ") }
 part == "links" {
   link = $2
@@ -141,6 +142,7 @@ END {
     split(key, ask, "\t")
     if (!is_unrecorded(ask[1])) print "7\t" ask[1] "\t" ask[2] "\t" (key in entry ? entry[key] : "-") "\t" ask[3]
   }
+  if (last_line) print last_line
 }'
 part() { printf '\001%s\n' "$*"; }
 show() { while IFS= read -r row; do say "$row"; done <"$1"; }
@@ -159,8 +161,10 @@ entries() {
 }
 # Prints the facts and the daemon's routes without an interface, which facts include only if a command names them.
 daemon_view() { view '' "$daemon"; }
-view() { # [with_virtual [DAEMON]]
-  macs='' families='' own_only='' pod_routes='' signed_routes='' guarded='' asks=''
+view() { read_view "$@" && { [ -z "$facts" ] || say "$facts"; }; }
+# Sets facts. The line `~` sorts last, and shows that every process of the pipeline has done its work.
+read_view() { # [with_virtual [DAEMON]]
+  local macs='' families='' own_only='' pod_routes='' signed_routes='' guarded='' asks=''
   ! is_guarded || guarded=1
   [ ! -e "$R/own-only" ] || [ -n "${1:-}" ] || own_only=1 # records of older versions include leases and virtual addresses
   [ ! -e "$R/pod-routes" ] || pod_routes=1 # and they lack static routes to pods
@@ -180,14 +184,14 @@ view() { # [with_virtual [DAEMON]]
     part mixed && show_all -4 addr $rules route
     [ -z "$families" ] || { part mixed -6 && show_all -6 addr $rules route; }
     [ ! -e "$R/bridges" ] || say "$touched" | while IFS= read -r link; do part entries "$link" && entries "$link"; done
-    part end
-  } 2>/dev/null | awk -v macs="$macs" -v own_only="$own_only" -v pod_routes="$pod_routes" -v signed_routes="$signed_routes" -v guarded="$guarded" -v daemon="${2:-}" "$FACTS") || return
-  {
-    [ -z "$facts" ] || say "$facts"
+    part facts
     each_line "$R/forward" view_sysctl
     each_line "$R/revert" view_sysctl
     [ ! -e "$R/options" ] || each_line "$R/options" view_option
-  } | sort -u
+    part end
+  } 2>/dev/null | awk -v last_line='~' -v macs="$macs" -v own_only="$own_only" -v pod_routes="$pod_routes" -v signed_routes="$signed_routes" \
+    -v guarded="$guarded" -v daemon="${2:-}" "$FACTS" | sort -u)
+  case $facts in '~') facts='' ;; *"$NL~") facts=${facts%"$NL~"} ;; *) return 1 ;; esac
 }
 save_view() { { view >"$R/$1.new" && { [ -s "$R/$1.new" ] || [ ! -s "$R/before" ]; } && mv -f "$R/$1.new" "$R/$1"; } 2>/dev/null; }
 # show_all FAMILY OBJECT...: in one process, if `ip` has batches. After a batch that fails halfway, some lines come twice.

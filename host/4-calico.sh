@@ -13,7 +13,10 @@ list_birds() {
 # Prints LINK:NETWORK and the address, for each one that is not secondary.
 list_primaries() { ip -o addr show | awk "$NETWORK_BITS"' / scope global / && !/ (secondary|temporary) / { print $2 ":" network_bits($4), $4 }'; }
 # Sets primaries, which stays empty on a host without that BIRD.
-watch_bird() { primaries=$([ -z "$(list_birds)" ] || list_primaries); }
+watch_bird() {
+  primaries=''
+  if has_process 'bird6*' && [ -n "$(list_birds)" ]; then primaries=$(list_primaries); fi
+}
 # Restarts it if it has lost a subnet since the last call. Its pod starts it again at once. SIGTERM would make its peers drop its routes.
 wake_bird() {
   [ -n "${primaries:-}" ] || return 0

@@ -154,7 +154,7 @@ has_static_rules() {
   if [ -e "$NM_CONF" ] || systemctl is-active -q NetworkManager; then
     NetworkManager --version | awk -F . '{ exit $1 == 1 && $2 < 42 }'
   else
-    systemctl is-active -q systemd-networkd && networkctl --version | awk '{ exit $2 < 248 }'
+    is_running systemd-networkd && networkctl --version | awk '{ exit $2 < 248 }'
   fi
 }
 run_line() {
@@ -208,11 +208,10 @@ add_link() {
   return 1
 }
 holds_keep() { [ -n "$keep" ] && addresses "$1" | while IFS=$TAB read -r _ a _; do ! within "${a%/*}" "$keep" || say yes; done | grep -q yes; }
-runs_keepalived() { (set +f && grep -qsx keepalived /proc/[0-9]*/comm); }
 # After its source address is deleted, keepalived stays in FAULT until the kernel announces an address. It ignores one that was added
 # earlier. `change` announces an address without changing it.
 wake_keepalived() {
-  runs_keepalived || return 0
+  has_process keepalived || return 0
   say "$touched" | while IFS= read -r link; do each_fact "$(addresses "$link")" tell_again; done >/dev/null 2>&1
   return 0
 }

@@ -4,6 +4,7 @@
 # --- virtual addresses: those in `keep`, whose holder a program chooses
 
 in_keep() { within "${1%/*}" "$keep"; }
+has_process() { set +f && set -- "$1" /proc/[0-9]*/comm && set -f && grep -qsx "$@"; } # named $1, in any network
 # Prints the directories in /proc of the processes named $1 that share this network.
 processes_named() {
   (set +f && grep -lsx "$1" /proc/[0-9]*/comm) | while IFS= read -r name; do

@@ -6,7 +6,8 @@ as_switched() {
   ! is_guarded || { as_activated; return; }
   get_saved after
   after=$got came='' away=''
-  present=$(view) || { trouble='the network cannot be read'; return 1; }
+  read_view || { trouble='the network cannot be read'; return 1; }
+  present=$facts
   [ "$present" != "$after" ] || return 0
   gone=$(missing "$after" "$present") came=$(missing "$present" "$after")
   away=$(moved "$gone")

@@ -70,7 +70,7 @@ repeat_line() { case $1 in ip | ip-batch | cutover-end | bridge | sysctl | node-
 # networkd also gets the new configuration only in the last step. Until then, it would drop the steps' additions whenever the carrier
 # returns. So tell it once to keep them, while the kernel still matches its files.
 spare_from_networkd() {
-  [ -e "$R/repeats" ] && is_own_systemd && systemctl is-active -q systemd-networkd || return 0
+  [ -e "$R/repeats" ] && is_own_systemd && is_running systemd-networkd || return 0
   [ -z "$(find "$N" -name zz-pointsman.conf 2>/dev/null)" ] || return 0
   refresh_networkd || note 'networkd failed to read its files: a loss of carrier may undo the change'
 }

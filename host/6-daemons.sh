@@ -12,7 +12,7 @@ find_daemon() {
   ! is_guarded || return # its activation tells the daemon
   is_own_network || return
   if persists "nixos-system$TAB"; then daemon=nixos
-  elif { uses netplan || uses networkd; } && command -v networkctl >/dev/null && systemctl is-active -q systemd-networkd; then daemon=networkd
+  elif { uses netplan || uses networkd; } && command -v networkctl >/dev/null && is_running systemd-networkd; then daemon=networkd
   elif has_profiles; then daemon=networkmanager
   else uses uci && is_openwrt && daemon=netifd; fi
 }
@@ -69,16 +69,19 @@ drop_trial() {
   esac
 }
 # Until the next boot, networkd keeps what other software adds to its links: virtual addresses, CNI routes, VPN rules.
-keep_others() { # [the value of KeepConfiguration for every file]
+keep_others() { # [the value of KeepConfiguration for every file, for the time of a reload]
   local every="${1:-}"
-  (set +f && keep_in /usr/lib/systemd/network/*.network "$N"/*.network /etc/systemd/network/*.network)
+  set +f
+  keep_in /usr/lib/systemd/network/*.network "$N"/*.network /etc/systemd/network/*.network
+  set -f
+  [ -z "$every" ] || return 0
   # `static` alone does not keep routes with another protocol, such as flannel's.
   [ -z "$(ip -o -4 addr show dynamic)" ] ||
     { mkdir -p "${NETWORKD_CONF%/*}" && printf '[Network]\nManageForeignRoutes=no\nManageForeignRoutingPolicyRules=no\n' >"$NETWORKD_CONF"; }
 }
 # `yes` makes a lease permanent, so each of these files gets it only if it requests no lease, or asks for a permanent one itself.
 keep_in() {
-  sources=''
+  local sources='' file folder part
   for file; do
     shift
     [ -h "$file" ] || [ -e "$file" ] || continue
@@ -112,7 +115,7 @@ read_again() {
   if [ "$daemon" = netifd ]; then reload_netifd; return; fi
   if [ "$daemon" = nixos ]; then
     trouble=$(systemctl daemon-reload 2>&1) || return
-    [ -w /etc/systemd/network ] && systemctl is-active -q systemd-networkd || return 0
+    [ -w /etc/systemd/network ] && is_running systemd-networkd || return 0
   fi
   ! uses netplan || trouble=$(netplan_generate 2>&1) || { trouble="netplan: $(say "${trouble%%"$NL"*}" | sed 's,/run/netplan/,/etc/netplan/,')"; return 1; }
   ! has_profiles || reapply || return
@@ -148,7 +151,7 @@ hide_ports() {
   moving=$(awk -F "$TAB" '
     $2 $3 == "linkset" { if ($6 == "down") flaps = 1; if ($6 ~ /master$/) ports[$5] }
     END { if (flaps) for (port in ports) print port }' "$@")
-  [ -n "$moving" ] && is_own_systemd && systemctl is-active -q systemd-networkd || return 0
+  [ -n "$moving" ] && is_own_systemd && is_running systemd-networkd || return 0
   { empty "$R/hides"; } 2>/dev/null
   refresh_networkd "$moving" || note 'networkd failed to restart: it may undo the change of a bond'
 }
@@ -159,7 +162,11 @@ until_calm() { # daemons answer before they are done; sets at_rest to the facts,
     pause
     keep_ipv6_off
     calm=$((calm + 1)) tries=$((tries + 1)) at_rest=''
-    states=$(daemon_state)
+    states=configuring # NetworkManager reports a link as connected throughout a `Reapply`
+    if [ "$daemon" != networkmanager ]; then
+      list_networkd_links
+      states=$got
+    fi
     case $states in
       *initialized* | *' pending'*) calm=0 seen='' was_idle='' ;;
       *configuring*) # it may wait for ever for routers and leases; static settings reach the kernel much earlier
@@ -175,10 +182,4 @@ until_calm() { # daemons answer before they are done; sets at_rest to the facts,
         seen=$present ;;
     esac
   done
-}
-daemon_state() {
-  case $daemon in
-    networkmanager) say configuring ;; # it reports a link as connected throughout a `Reapply`
-    *) networkctl --no-legend --no-pager list ;;
-  esac
 }

@@ -5,6 +5,31 @@
 
 NETWORKD_STATE=/run/systemd/netif
 
+# Sets got to what `networkctl list` prints: INDEX LINK TYPE OPERATIONAL SETUP. That reads the same files, at many times the cost.
+list_networkd_links() {
+  local folder index operational setup
+  if ! read_link_state 1; then # every networkd describes the loopback
+    got=$(networkctl --no-legend --no-pager list)
+    return
+  fi
+  got=''
+  set +f && set -- /sys/class/net/* && set -f
+  for folder; do
+    read -r index <"$folder/ifindex" || continue
+    read_link_state "$index"
+    got=$got${got:+$NL}"$index ${folder##*/} - ${operational:--} ${setup:-unmanaged}"
+  done
+} 2>/dev/null
+read_link_state() { # sets operational and setup of index $1
+  local key value
+  operational='' setup=''
+  while IFS='=' read -r key value; do
+    case $key in ADMIN_STATE) setup=$value ;; OPER_STATE) operational=$value ;; esac
+    if [ -n "$setup" ] && [ -n "$operational" ]; then return 0; fi
+  done <"$NETWORKD_STATE/links/$1"
+  return 1
+}
+
 # A state file mixes the servers and domains of the link's files with those of leases and routers (networkd-state-file.c), which come and
 # go. So a word counts if those files have it, if a program has set its key, or if it is an IPv4 address that the lease lacks. Only resolved
 # acts on the DNS settings. Versions before 250 do not say what a program has set, and none says it of DNSSEC: there it is what no file has.
@@ -61,7 +86,7 @@ held_by_networkd() { # of links $1; $2 is the output of `runtime_keys`, if that 
 # Prints each link, and LINK KEY for the settings that a program has given it, such as a VPN through `resolvectl`. networkd forgets them
 # when it restarts.
 runtime_keys() {
-  networkctl --no-pager --json=short list 2>/dev/null | tr ',' '\n' | awk -F '"' '
+  networkctl --no-pager --json=short list 2>/dev/null | awk -F '"' -v RS=, '
     BEGIN { key["DNS"] = "DNS"; key["NTP"] = "NTP"; key["SearchDomains"] = "DOMAINS"; key["RouteDomains"] = "ROUTE_DOMAINS" }
     $2 == "Name" && previous ~ /"Index"/ { link = $4; print link }
     $3 ~ /^:\[[{]/ { list = $2 }
@@ -77,16 +102,17 @@ network_file_of() { # link $1; fails if networkd does not manage it
   return 1
 } 2>/dev/null
 # Prints file $1 with its drop-ins. After a confirmation, networkd still names the trial copy.
-network_texts() (
-  name=${1##*/}
+network_texts() {
+  local name="${1##*/}" real folder
   real=$(real_name_of "$name")
   set +f && set --
   for folder in /usr/lib/systemd/network "$N" /etc/systemd/network; do
     set -- "$@" "$folder/$name" "$folder/$name.d"/*.conf "$folder/$real" "$folder/$real.d"/*.conf
   done
+  set -f
   grep -hs '' "$@"
   return 0
-)
+}
 real_name_of() { case $1 in *.0pointsman.network) say "${1%.0pointsman.network}.network" ;; *) say "$1" ;; esac; }
 # networkd prefers these settings to those of its files, until it restarts or `resolvectl revert` is run.
 restore_resolved() { # LINK KEY TEXT

@@ -8,40 +8,36 @@
 
 # Prints PATH:VALUE for every network sysctl of the host and of links $1, except secrets and the old names that the kernel warns of.
 # The options of bridges, their ports and bonds count too, with their paths in /sys: a daemon that starts writes them again.
-# What the kernel adds or drops when some of them are written follows: link-local and temporary addresses, and the routes of the first.
 own_sysctls() (
   cd /proc/sys/net 2>/dev/null || return 0
-  set +f
-  files=''
-  for file in * */* */*/*; do
-    case $file in */conf/* | */neigh/* | *_key) ;; *) [ ! -f "$file" ] || files="$files $file" ;; esac
-  done
-  for link in all default lo $1; do
-    for file in */conf/"$link"/* */neigh/"$link"/*; do
-      case $file in */stable_secret | */base_reachable_time | */retrans_time) ;; *) files="$files $file" ;; esac
-    done
-  done
-  options=''
-  for link in $1; do
+  links=$1 options=''
+  set +f && set -- *
+  for link in all default lo $links; do set -- "$@" */conf/"$link" */neigh/"$link"; done
+  set -f
+  files=$(find "$@" '(' -name conf -o -name neigh ')' ! -path '*/*/*' -prune -o -type f \
+    ! -name '*_key' ! -name stable_secret ! -name base_reachable_time ! -name retrans_time -print 2>/dev/null)
+  for link in $links; do
     for file in /sys/class/net/"$link"/bridge /sys/class/net/"$link"/brport /sys/class/net/"$link"/bonding; do
       [ ! -d "$file" ] || options="$options $file/"
     done
   done
-  set -f
   # shellcheck disable=SC2086 # the paths have no spaces
   [ -z "$options" ] || options=$(find $options -maxdepth 1 -type f -perm -600 ! -name '*slave' ! -name slaves)
   # shellcheck disable=SC2086 # the paths have no spaces
-  grep -sH '' $files $options
+  grep -sH '' /dev/null $files $options
+  return 0
+)
+# Prints what the kernel adds or drops when some of them are written: link-local and temporary addresses, and the routes of the first.
+made_addresses() {
   { ip -o -6 addr show && ip -6 route show fe80::/64; } 2>/dev/null | awk '
     $3 == "inet6" && / temporary / { print "temporary:" $2, $4 }
     $3 == "inet6" && / scope link / { print "address:" $2, $4 (/ noprefixroute / ? " noprefixroute" : "") }
     $1 == "fe80::/64" { sub(/ linkdown/, ""); print "route:" $3, $0 }'
-  return 0
-)
+}
 # Sets held_sysctls, for links $1, and without_ipv6. What an earlier reload has changed, and was not restored, is still to be restored.
 hold_sysctls() {
-  if [ "${rebooted:-no}" != no ] || ! held_sysctls=$(cat "$R/held-sysctls" 2>/dev/null); then
-    held_sysctls=$(own_sysctls "$(say "$1" | sort -u)")
+  if [ "${rebooted:-no}" != no ] || [ ! -e "$R/held-sysctls" ] || ! held_sysctls=$(cat "$R/held-sysctls" 2>/dev/null); then
+    held_sysctls=$(own_sysctls "$(say "$1" | sort -u)"; made_addresses)
     store held-sysctls "$held_sysctls"
   fi
   without_ipv6=''
@@ -61,9 +57,8 @@ keep_ipv6_off() {
 } 2>/dev/null
 # Puts $held_sysctls back, and sets present and is_reset if there was something to do.
 undo_sysctls() {
-  local links changed given='' keys
-  links=$(say "$held_sysctls" | awk -F / '$2 == "conf" && $3 !~ /^(all|default|lo)$/ && !seen[$3]++ { print $3 }')
-  changed=$(reset_sysctls "$held_sysctls" "$links")
+  local changed given='' keys
+  changed=$(reset_sysctls "$held_sysctls")
   if [ -n "$changed" ]; then
     given=$(of_new_roles "$changed")
     [ -z "$given" ] || [ "$state" != switching ] || store given-sysctls "$given"
@@ -73,7 +68,7 @@ undo_sysctls() {
     is_reset=yes
     # Keys that set other keys go first. Some are accepted only after another.
     for keys in '/(ip_forward|all/|default/)' . .; do
-      write_sysctls "$(reset_sysctls "$(missing "$held_sysctls" "$given")" "$links" | grep -E "$keys")"
+      write_sysctls "$(reset_sysctls "$(missing "$held_sysctls" "$given")" | grep -E "$keys")"
     done
     drop_made_addresses "$changed"
     present=$(daemon_view)
@@ -82,8 +77,12 @@ undo_sysctls() {
   rm -f "$R/held-sysctls" 2>/dev/null
 }
 # Prints the lines of $1 whose sysctl has another value now. A counter cannot be written.
-reset_sysctls() { # OLD LINKS
-  { own_sysctls "$2" && part old && say "$1"; } | awk -F : '
+reset_sysctls() {
+  {
+    # shellcheck disable=SC2046 # the paths have no spaces
+    cd /proc/sys/net && grep -sH '' /dev/null $(say "$1" | awk -F : '$1 ~ /\// && !seen[$1]++ { print $1 }')
+    part old && say "$1"
+  } 2>/dev/null | awk -F : '
     /^\001/ { all = 1; next }
     !all { present[$1] = $0; next }
     $1 ~ /\// && $1 !~ /_count$/ && $1 in present && present[$1] != $0'
@@ -131,7 +130,7 @@ take_given_sysctls() {
 drop_made_addresses() {
   local link address
   for link in $(say "$1" | sed -nE 's,^ipv6/conf/(.*)/(addr_gen_mode|use_tempaddr):.*,\1,p' | sort -u); do
-    missing "$(own_sysctls '' | grep -F -e "address:$link " -e "temporary:$link ")" "$held_sysctls" | while read -r _ address _; do
+    missing "$(made_addresses | grep -F -e "address:$link " -e "temporary:$link ")" "$held_sysctls" | while read -r _ address _; do
       ip -6 addr del "$address" dev "$link"
     done
   done
@@ -140,7 +139,7 @@ drop_made_addresses() {
 restore_link_locals() {
   local stated link words
   stated=$(stated_by_run)
-  missing "$(say "$held_sysctls" | grep -E '^(address|route):')" "$(own_sysctls '')" | while read -r link words; do
+  missing "$(say "$held_sysctls" | grep -E '^(address|route):')" "$(made_addresses)" | while read -r link words; do
     if within "${link#*:}$TAB*" "$stated" || ! within "${link#*:}" "$(own_managed)"; then continue; fi
     # shellcheck disable=SC2086 # a list of words
     case $link in
@@ -160,7 +159,7 @@ run_keeping_sysctls() {
     return
   fi
   if [ "$tool" = networkmanager ]; then daemon=networkmanager
-  elif [ -d "$NETWORKD_STATE/links" ] && systemctl is-active -q systemd-networkd; then daemon=networkd; fi
+  elif [ -d "$NETWORKD_STATE/links" ] && is_running systemd-networkd; then daemon=networkd; fi
   managed=$(daemon_links 2>/dev/null)
   store old-managed "$managed"
   hold_sysctls "$touched"

@@ -59,6 +59,7 @@ END
 }
 # Prints the lines of held state $2 that differ from $1, each followed by its old value and the text that restores that.
 held_differences() { # OLD NEW [STATED]
+  [ "$1" != "$2" ] || return 0
   { part stated && say "${3:-}" && part old && say "$1" && part new && say "$2"; } | awk -F "$TAB" -v OFS="$TAB" '
     # An interface comes up when it gets a carrier or a lease. The addresses of a new one are facts.
     function is_natural(name, key, was, value) {
@@ -166,7 +167,7 @@ restore_setting() { # LINK KIND KEY NEW OLD [TEXT]
 
 # Sets held, and holds the sysctls of links $1. What an earlier reload has changed, and was not restored, is still to be restored.
 hold_state() {
-  if [ "${rebooted:-no}" != no ] || ! held=$(cat "$R/held" 2>/dev/null); then
+  if [ "${rebooted:-no}" != no ] || [ ! -e "$R/held" ] || ! held=$(cat "$R/held" 2>/dev/null); then
     held=$(held_state "$(own_managed)"; if has_profiles; then marks_of_profiles; fi)
   fi
   store held "$held"
@@ -196,7 +197,7 @@ is_held_again() { # sets stuck; a restart cannot be undone, and need not be
   stuck=$(of_files "$(held_differences "$held" "$(held_state "$(own_managed)")" "$stated")" "$held" | grep -v "${TAB}netifd${TAB}uptime$TAB")
   [ -z "$stuck" ]
 }
-own_managed() { say "$managed" | sort -u | while IFS= read -r link; do [ -z "$link" ] || is_cni "$link" || say "$link"; done; }
+own_managed() { own_of "$managed"; }
 # The daemon has still read the files, so this is not quite the previous state. `status` marks the note.
 note_loaded() {
   local file
@@ -220,7 +221,7 @@ save_held() {
 find_activated_daemon() { # sets daemon
   activates "$NETWORK_TOOLS" && is_own_network || return
   if is_openwrt; then daemon=netifd
-  elif [ -d "$NETWORKD_STATE/links" ] && systemctl is-active -q systemd-networkd; then daemon=networkd
+  elif [ -d "$NETWORKD_STATE/links" ] && is_running systemd-networkd; then daemon=networkd
   else return 1; fi
 }
 restore_saved_held() {

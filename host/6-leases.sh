@@ -35,7 +35,7 @@ find_dhcp_client() {
 # Version 261 writes no lease files, and versions before 250 print no JSON.
 has_networkd_lease() {
   if [ -e "/run/systemd/netif/leases/$(cat "/sys/class/net/$link/ifindex")" ]; then return 0; fi
-  systemctl is-active -q systemd-networkd || return
+  is_running systemd-networkd || return
   networkctl --json=short status "$link" 2>/dev/null | grep -q '"ConfigSource":"DHCPv4"'
 }
 ask_for_lease() {

@@ -33,7 +33,7 @@ reload_netifd() {
   [ -z "$leased" ] || patiently 5 are_leases_back
   # Other settings of a bridge, such as its MTU, still make netifd create it again.
   dropped=$(missing "$had" "$(view with_virtual)")
-  ! runs_keepalived || dropped=$(missing "$dropped" "$(moved "$dropped")")
+  ! has_process keepalived || dropped=$(missing "$dropped" "$(moved "$dropped")")
   each_fact "$dropped" add_back
   pause # hotplug scripts run after the answer
   each_static release_link

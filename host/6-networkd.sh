@@ -7,11 +7,13 @@
 # `keep_others` write them all, so that is every link. networkd keeps running, and so keeps what programs have told it.
 tell_networkd() {
   local version metrics
-  version=$(networkctl --version 2>/dev/null | awk '{ print $2 + 0; exit }')
-  keep_others
+  version=$(networkctl --version 2>/dev/null)
+  version=${version#* } && version=${version%%[!0-9]*}
+  [ "${version:-0}" -lt 257 ] || keep_others
   metrics=$(address_metrics; [ ! -e "$R/metrics" ] || grep /leases/ "$R/metrics") # a renewal since the last restart has dropped them again
   [ -e "$R/metrics" ] || store metrics "$metrics"
   if needs_restart "${version:-0}" || ! reload_networkd "$version"; then
+    keep_others
     systemctl reset-failed systemd-networkd # it may have been started often in the last seconds
     trouble=$(restart_networkd "${version:-0}" 2>&1) || { trouble="networkd failed to start: $trouble"; return 1; }
   fi
@@ -35,7 +37,7 @@ needs_restart() { # of version $1
 changes_links() {
   list "$S/[rh]*/${ID%-p[0-9]*}-p[0-9]*/forward"
   # shellcheck disable=SC2086 # the paths have no spaces
-  if cat "$R/forward" $paths 2>/dev/null | grep -E "${TAB}link$TAB" | grep -qvE "^ip${TAB}link${TAB}set${TAB}dev${TAB}[^$TAB]*${TAB}mtu${TAB}[0-9]*\$"; then
+  if grep -hs "${TAB}link$TAB" "$R/forward" $paths | grep -qvE "^ip${TAB}link${TAB}set${TAB}dev${TAB}[^$TAB]*${TAB}mtu${TAB}[0-9]*\$"; then
     return 0
   fi
   grep -qs '[.]netdev' "$R/persist"

@@ -93,7 +93,7 @@ borrow_links() {
   idle=$(nmcli -t -e no -f STATE,DEVICE device 2>/dev/null | sed -nE 's/^(disconnected|unavailable)://p')
   sysctls=$(own_sysctls "$idle" | grep '^ipv6/conf/')
   start_manager "[main]${NL}dns=none${NL}systemd-resolved=false${NL}[keyfile]${NL}unmanaged-devices=*" || return
-  write_sysctls "$(reset_sysctls "$sysctls" "$idle")"
+  write_sysctls "$(reset_sysctls "$sysctls")"
 }
 remember_profiles() {
   { LC_ALL=C nmcli -t -e no -f STATE,DEVICE,CON-UUID device | sed -n 's/^connected://p' >>"$R/profiles"; } 2>/dev/null

@@ -12,7 +12,7 @@ tell_daemon() {
   local touched="$touched" managed links wanted held held_sysctls without_ipv6 present at_rest='' code strays='' is_reset=''
   find_daemon || return 0
   managed=$(daemon_links)
-  store old-managed "$managed"
+  { say "$managed" >"$R/old-managed"; } 2>/dev/null
   managed=$touched$NL$managed
   links=$(link_names)
   watch_all_links
@@ -84,20 +84,34 @@ correct_neighbours() {
 }
 # Links of guests, pods and VPNs come and go at any time.
 daemon_links() {
-  local link
+  local got link links=''
   case $daemon in
-    netifd) ip -o link show ;;
-    networkmanager) LC_ALL=C nmcli -t -e no -f STATE,DEVICE device | sed -n 's/^connected:/- /p' ;;
-    *) networkctl --no-legend --no-pager list 2>/dev/null | grep ' configur' ;;
-  esac | while read -r _ link _; do
-    link=${link%:}
-    is_cni "${link%%@*}" || say "${link%%@*}"
+    netifd) links=$(link_names) ;;
+    networkmanager) links=$(LC_ALL=C nmcli -t -e no -f STATE,DEVICE device | sed -n 's/^connected://p') ;;
+    *)
+      list_networkd_links
+      IFS=$NL
+      for link in $got; do
+        IFS=$SPACES
+        # shellcheck disable=SC2086 # the words of a line
+        case $link in *' configur'*) set -- $link && links=$links$NL$2 ;; esac
+      done
+      IFS=$SPACES ;;
+  esac
+  own_of "$links"
+}
+own_of() { # prints each of links $1 once, except those of pods
+  local link seen=''
+  for link in $1; do
+    is_cni "$link" || within "$link" "$seen" || { say "$link" && seen=$seen$NL$link; }
   done
 }
 # Deletes the bridges, bonds and VLANs that the daemon has created beyond links $1. One may have taken a NIC's address.
 drop_new_links() {
   local link created
-  created=$(missing "$(link_names | grep -vE "$OTHERS_LINKS")" "$1")
+  created=$(link_names)
+  [ "$created" != "$1" ] || return 0
+  created=$(missing "$created" "$1" | grep -vE "$OTHERS_LINKS")
   for link in $created; do
     is_virtual "$link" || continue
     if [ "$daemon" = netifd ] || networkctl status "$link" 2>/dev/null | grep -q 'Network File: /' ||

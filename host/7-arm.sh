@@ -209,7 +209,7 @@ prepare() {
   if [ "$verb" = armable ]; then return 0; fi
   for tries in 1 2 3 4 5; do # the network of a busy host may change while it is read
     trouble='the network changed while it was read'
-    view >"$R/before" && [ "$(view)" = "$(cat "$R/before")" ] && trouble='' && break
+    view >"$R/before" && before=$facts && read_view && [ "$facts" = "$before" ] && trouble='' && break
   done
   [ -z "$trouble" ] || return
   empty "$R/state.armed"

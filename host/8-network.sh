@@ -36,7 +36,11 @@ network() {
 # In one process, if `ip` has batches. That of busybox has none, and lists all other entries in place of the proxy ones.
 lasting_neighbours() {
   local entries
-  if ! entries=$(printf 'neigh show %s\n' 'nud permanent' proxy | ip -batch -); then
+  if ! entries=$(ip -batch - <<END
+neigh show nud permanent
+neigh show proxy
+END
+  ); then
     entries=$(ip neigh show; ip neigh show proxy)
     has_iproute2 || part busybox
   fi
@@ -68,7 +72,7 @@ resolver_settings() {
   # A namespace sees the resolver of the machine around it.
   is_own_network || return 0
   grep -sE '^[a-z]' /etc/resolv.conf
-  if [ -S /run/systemd/resolve/io.systemd.Resolve ] && [ -S /run/dbus/system_bus_socket ] && systemctl is-active -q systemd-resolved; then
+  if [ -S /run/systemd/resolve/io.systemd.Resolve ] && [ -S /run/dbus/system_bus_socket ] && is_running systemd-resolved; then
     part resolved && SYSTEMD_COLORS=0 timeout 5 resolvectl --no-pager status
   fi
 }
@@ -87,7 +91,7 @@ listeners() {
   sockets=$(ss -lntup || netstat -lntup) || return
   part listener && say "$sockets"
   set --
-  for pid in $(say "$sockets" | grep -oE 'pid=[0-9]+' | sort -u); do set -- "$@" "/proc/${pid#pid=}/cgroup"; done
+  for pid in $(say "$sockets" | awk -v RS=, '/^pid=[0-9]+$/ && !seen[$0]++'); do set -- "$@" "/proc/${pid#pid=}/cgroup"; done
   part cgroup
   grep -sHE '^0::|name=systemd' /dev/null "$@" || :
 }

@@ -11,7 +11,7 @@ switch() {
   spare_from_networkd
   hide_ports "$R/forward" "$R/revert"
   ! is_guarded || { touched=$({ say "$touched" && own_links; } | sort -u) && save_state before && save_held && store touched "$touched"; } || refuse "$trouble; nothing was changed"
-  save_view before && get_saved before && before=$got # differences since `arm` are not part of the change
+  save_view before && before=$facts # differences since `arm` are not part of the change
   become armed switching || refuse "record $ID is no longer armed"
   ! writes_early || to_disk
   watch_bird
