@@ -24,9 +24,11 @@ afterAll(() => {
   rmSync(folder, { recursive: true });
 });
 
-/** A host that has these programs alone. */
-function hostWith(programs: readonly string[]): ProbeSession {
+/** A host that has these programs alone, and these scripts. */
+function hostWith(programs: readonly string[], scripts: Record<string, string> = {}): ProbeSession {
   const bin = mkdtempSync(join(folder, "bin-"));
+  for (const [name, text] of Object.entries(scripts))
+    writeFileSync(join(bin, name), `#!/bin/sh\n${text}\n`, { mode: 0o755 });
   for (const program of ["sh", ...programs]) {
     const place = execFileSync("sh", ["-c", 'command -v "$1"', "sh", program], { encoding: "utf8" });
     symlinkSync(place.trim(), join(bin, program));
@@ -44,9 +46,28 @@ function hostWith(programs: readonly string[]): ProbeSession {
 
 describe("If no etcd member listens", () => {
   it.each([["curl"], ["busybox"]])("%s finds none, whatever the user's own settings are", async (program) => {
-    const session = hostWith([program, "timeout"]);
+    const session = hostWith([program, "timeout", "grep"]);
     expect(await askMember(async () => ({ ok: true, value: session }), hostId("h1"))).toEqual({
       kind: "silent",
     });
+  });
+});
+
+describe("A member that curl asks", () => {
+  const pages = (learner: number): string =>
+    `printf '{"health":"true"}\\n# HELP\\netcd_server_is_learner ${learner}\\nother{name="health"} 1\\n'`;
+  const onIpv6 = `case $* in *'http://[::1]:2381/health'*) ${pages(0)} ;; *) exit 7 ;; esac`;
+  const listensOnIpv6 = `case $* in *tcp6) ;; *) PATH='${process.env["PATH"]}' exec grep "$@" ;; esac`;
+
+  it.each<[string, string, Record<string, string>]>([
+    ["healthy", "it votes", { curl: pages(0) }],
+    ["learner", "it does not vote yet", { curl: pages(1) }],
+    ["learner", "curl is old", { curl: `case $* in *--fail-early*) exit 2 ;; esac; ${pages(1)}` }],
+    ["unhealthy", "it does not answer in time", { curl: "exit 28" }],
+    ["healthy", "it listens on IPv6", { curl: onIpv6, grep: listensOnIpv6 }],
+    ["absent", "k3s runs without one", { curl: "exit 7", systemctl: "echo active" }],
+  ])("is %s if %s", async (kind, _, scripts) => {
+    const session = hostWith("grep" in scripts ? [] : ["grep"], scripts);
+    expect(await askMember(async () => ({ ok: true, value: session }), hostId("h1"))).toMatchObject({ kind });
   });
 });

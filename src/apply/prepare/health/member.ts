@@ -22,24 +22,44 @@ export type MemberHealth =
  * etcdctl queries the client port, which k3s protects with certificates: then it cannot tell. A learner also reports itself healthy,
  * and only the metrics identify it. k3s is active once its datastore is (`Type=notify`): if nothing listens then, it uses a different
  * one.
+ *
+ * Each measurement of a gate asks, so one curl fetches both pages; before 7.52 it lacks `--fail-early`, and exits 2. The kernel is slow
+ * to list its sockets, so a member on IPv6 is looked for only if none answers on IPv4.
  */
 const MEMBER_SCRIPT = `
 ${TOOL_PATH}
 unset http_proxy https_proxy all_proxy HTTP_PROXY HTTPS_PROXY ALL_PROXY
 no_proxy=127.0.0.1,::1; export no_proxy
-${SET_ETCD_HOST}
-url=http://$etcd_host:2381
 has() { command -v "$1" >/dev/null 2>&1; }
-ask() { echo "$1"; shift; "$@" 2>&1; code=$?; printf '\\ncode %s\\n' "$code"; }
-if has curl; then get() { curl -q -s --max-time 5 "$1"; }; ask curl get "$url/health"
-elif has wget; then get() { timeout 5 wget -q -O - "$1"; }; ask wget get "$url/health"
-elif has busybox && busybox wget --help >/dev/null 2>&1; then get() { timeout 5 busybox wget -q -O - "$1"; }; ask wget get "$url/health"
-elif has etcdctl; then
-  ETCDCTL_API=3; export ETCDCTL_API
-  ask etcdctl etcdctl --endpoints="http://$etcd_host:2379" --command-timeout=4s endpoint health
-else echo nothing; fi
-if [ "\${code:-1}" = 0 ] && has get; then get "$url/metrics" 2>/dev/null | grep -E '^etcd_server_(is_learner|has_leader) '
-elif systemctl is-active k3s.service $(${LIST_RENAMED_UNITS}) 2>/dev/null | grep -qx active; then echo 'k3s active'; fi
+get_both() {
+  curl -q "$@" -s --max-time 5 -w '\\n' "$url/health" "$url/metrics"; code=$?
+  if [ "$code" = 2 ] && [ $# != 0 ]; then get_both; else echo "code $code"; fi
+}
+by_wget() {
+  echo wget
+  timeout 5 "$@" -q -O - "$url/health" 2>&1; code=$?
+  printf '\\ncode %s\\n' "$code"
+  [ "$code" != 0 ] || timeout 5 "$@" -q -O - "$url/metrics" 2>/dev/null | grep -E "$metrics"
+}
+ask() {
+  url=http://$1:2381 metrics='^etcd_server_(is_learner|has_leader) '
+  if has curl; then echo curl; get_both --fail-early 2>/dev/null | grep -E -e '"health":|^code [0-9]+$' -e "$metrics"
+  elif has wget; then by_wget wget
+  elif has busybox && busybox wget --help >/dev/null 2>&1; then by_wget busybox wget
+  elif has etcdctl; then
+    echo etcdctl
+    ETCDCTL_API=3 etcdctl --endpoints="http://$1:2379" --command-timeout=4s endpoint health 2>&1
+    printf '\\ncode %s\\n' "$?"
+  else echo nothing; fi
+}
+has_answered() { case $said in *'"health"'*) ;; *) return 1 ;; esac; }
+said=$(ask 127.0.0.1)
+if ! has_answered; then
+  ${SET_ETCD_HOST}
+  [ "$etcd_host" = 127.0.0.1 ] || said=$(ask "$etcd_host")
+fi
+printf '%s\\n' "$said"
+if ! has_answered && systemctl is-active k3s.service $(${LIST_RENAMED_UNITS}) 2>/dev/null | grep -qx active; then echo 'k3s active'; fi
 `;
 
 const MEMBER_MS = 12_000;
@@ -59,7 +79,7 @@ export function parseMember(stdout: string): MemberHealth {
   const end = rest.findIndex((line) => /^code \d+$/.test(line));
   const code = rest[end]?.slice("code ".length) ?? "";
   const said = rest.slice(0, Math.max(0, end)).join(" ");
-  const more = new Set(rest.slice(end + 1));
+  const more = new Set(rest);
   const state = tool === "etcdctl" ? parseEtcdctl(code, said) : parseHealth({ tool, code, said, more });
   return state.kind === "silent" && more.has("k3s active") ? { kind: "absent" } : state;
 }
@@ -68,7 +88,7 @@ interface Said {
   readonly tool: string;
   readonly code: string;
   readonly said: string;
-  /** Metrics, one a line. */
+  /** All lines, with the metrics among them. */
   readonly more: ReadonlySet<string>;
 }
 
