@@ -99,7 +99,8 @@ start_timer() {
   if [ "$kind" = systemd ]; then
     # The name is taken if an earlier `arm` was killed.
     start_timer_unit "$2" "$3" 2>/dev/null || { systemctl stop "$2.timer" 2>/dev/null; start_timer_unit "$2" "$3"; } || return
-    systemctl is-active -q "$2.timer" && say "$2" >"$1/timer.new" && mv -f "$1/timer.new" "$1/timer"
+    { [ "$verb" = arm ] || systemctl is-active -q "$2.timer"; } && # `arm` asks once its record is in place
+      say "$2" >"$1/timer.new" && mv -f "$1/timer.new" "$1/timer"
     return
   fi
   rm -f "$1/loop"

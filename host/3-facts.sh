@@ -191,7 +191,7 @@ read_view() { # [with_virtual [DAEMON]]
     part end
   } 2>/dev/null | awk -v last_line='~' -v macs="$macs" -v own_only="$own_only" -v pod_routes="$pod_routes" -v signed_routes="$signed_routes" \
     -v guarded="$guarded" -v daemon="${2:-}" "$FACTS" | sort -u)
-  case $facts in '~') facts='' ;; *"$NL~") facts=${facts%"$NL~"} ;; *) return 1 ;; esac
+  case $facts in '~') facts='' ;; *"$NL~") facts=${facts%"$NL~"} ;; *) facts='' && return 1 ;; esac
 }
 save_view() { { view >"$R/$1.new" && { [ -s "$R/$1.new" ] || [ ! -s "$R/before" ]; } && mv -f "$R/$1.new" "$R/$1"; } 2>/dev/null; }
 # show_all FAMILY OBJECT...: in one process, if `ip` has batches. After a batch that fails halfway, some lines come twice.

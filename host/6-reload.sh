@@ -9,21 +9,24 @@
 
 # Has the daemon read the new files (lay_trial) or the real ones (drop_trial). The host's state is the same afterwards.
 tell_daemon() {
-  local touched="$touched" managed links wanted held held_sysctls without_ipv6 present at_rest='' code strays='' is_reset=''
+  local touched="$touched" managed links wanted held held_sysctls without_ipv6 present facts at_rest='' code strays='' is_reset=''
   find_daemon || return 0
   managed=$(daemon_links)
   { say "$managed" >"$R/old-managed"; } 2>/dev/null
   managed=$touched$NL$managed
   links=$(link_names)
   watch_all_links
-  wanted=$(daemon_view)
+  read_view '' "$daemon"
+  wanted=$facts
   hold_state "$touched"
   { say "$managed" >"$R/managed" && say "$links" >"$R/old-links" && store reloading "$wanted"; } 2>/dev/null
   umask 022 # networkd ignores files that it cannot read
   each_item "$1" && read_again
   code=$?
   umask 077
-  present=${at_rest:-$(daemon_view)}
+  facts=$at_rest
+  [ -n "$facts" ] || read_view '' "$daemon"
+  present=$facts
   undo_reload || code=1
   [ "$1" = lay_trial ] || take_given_sysctls
   rm -f "$R/reloading" 2>/dev/null
