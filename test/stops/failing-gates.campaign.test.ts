@@ -10,6 +10,7 @@ const site = new Site(MIXED, "/dev/null");
 const desk = new Desk(site, HOSTS);
 
 const NAS = "10.7.0.60";
+const MOVE = "renumber: { s3: 10.7.0.33 }, link: eth0";
 
 /** Does the work while `s3` has a connection to a server without a login, which admits these addresses. */
 async function whileMounted(admitted: string, work: () => Promise<unknown>): Promise<unknown> {
@@ -44,8 +45,6 @@ async function whileImpaired(how: string, work: () => Promise<unknown>): Promise
 }
 
 describe("A node's new address", () => {
-  const MOVE = "renumber: { s3: 10.7.0.33 }, link: eth0";
-
   it("is rolled back early if a NAS admits only the old one, and the report names both", () =>
     whileMounted("10.7.0.13", async () => {
       await desk.plan(MOVE);
@@ -65,6 +64,23 @@ describe("A node's new address", () => {
 });
 
 describe("A good change passes", () => {
+  it("with the default limits if k3s takes over two minutes to start, although its last start was quick", async () => {
+    const delay = "/etc/pointsman-lab/import-seconds";
+    await desk.plan(MOVE);
+    await desk.while("s3", [`echo 125 >${delay}`, `rm ${delay}`], async () => {
+      await desk.run("pointsman apply plan.json --yes");
+      // The stand-in says this at the end of the delay, so the run has not ended before.
+      const log = await site.on(
+        "s3",
+        "journalctl -q -o cat _SYSTEMD_INVOCATION_ID=$(systemctl show -P InvocationID k3s)",
+      );
+      expect(log).toMatch(/Running kubelet/);
+      const startedAt = await site.on("s3", 'date +%s -d "$(systemctl show -P ExecMainStartTimestamp k3s)"');
+      expect(Date.now() / 1000 - Number(startedAt)).toBeGreaterThan(125);
+    });
+    await desk.run(ROLLBACK);
+  });
+
   it("if the switch blocks its resized link for 30 s", async () => {
     await desk.plan("hosts: db, link: eth0, mtu: 1400");
     const applying = desk.run(`${APPLY} --events events.json`);
