@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "vitest";
 import type { JournalEntry } from "#apply/engine/index.js";
+import { LAB_USER, withFullSudo } from "../builders/lab-login.js";
 import { writeFiles } from "../cli/snapshot-files.js";
 import {
   type ControllerOrder,
@@ -16,9 +17,9 @@ const FILES = {
 name: small
 operator: desk
 hosts:
-  n1: { role: node, os: debian, ssh: root@n1, configuration: [{ ifupdown: n1/uplink, at: /etc/network/interfaces.d/10-uplink }, { k3s: n1/config.yaml }] }
-  n2: { role: node, os: ubuntu, ssh: root@n2, configuration: [{ netplan: n2/netplan }, { k3s: n2/config.yaml }] }
-  n3: { role: node, os: debian, ssh: root@n3, configuration: [{ networkd: n3/network }, { k3s: n3/config.yaml }] }
+  n1: { role: node, os: debian, ssh: ${LAB_USER}@n1, configuration: [{ ifupdown: n1/uplink, at: /etc/network/interfaces.d/10-uplink }, { k3s: n1/config.yaml }] }
+  n2: { role: node, os: ubuntu, ssh: ${LAB_USER}@n2, configuration: [{ netplan: n2/netplan }, { k3s: n2/config.yaml }] }
+  n3: { role: node, os: debian, ssh: ${LAB_USER}@n3, configuration: [{ networkd: n3/network }, { k3s: n3/config.yaml }] }
   desk: { role: other, os: debian, configuration: [{ ifupdown: desk/interfaces }] }
   gw: { role: router, device: { links: { lan: [10.7.0.1/24] } } }
 segments:
@@ -84,7 +85,10 @@ export class GuardedSite extends SmallHome {
     await Promise.all(HOSTS.map((host) => this.on(host, SET_UP)));
     await Promise.all(["n2", "n3"].map((host) => this.on(host, "systemctl start k3s-agent")));
     await prepare?.();
-    const collected = await this.run("collect", "--ssh-config", this.sshConfig);
+    const collected = await withFullSudo(
+      HOSTS.map((host) => (script, input) => this.on(host, script, input)),
+      () => this.run("collect", "--ssh-config", this.sshConfig),
+    );
     expect(collected.code, collected.stdout + collected.stderr).toBe(0);
   }
 
@@ -126,15 +130,20 @@ export class GuardedSite extends SmallHome {
     return readFileSync(join(this.stateFolder, "small", "runs", runId, "journal.ndjson"), "utf8");
   }
 
-  /** The hosts that a run has armed, in order. */
-  armedIn(runId: string): readonly string[] {
-    const entries = this.journalOf(runId)
+  entriesOf(runId: string): readonly JournalEntry[] {
+    return this.journalOf(runId)
       .trim()
       .split("\n")
       .map((line): JournalEntry => JSON.parse(line));
+  }
+
+  /** The hosts that a run has armed, in order. */
+  armedIn(runId: string): readonly string[] {
     return [
       ...new Set(
-        entries.flatMap((entry) => (entry.kind === "intent" && entry.verb === "arm" ? entry.hosts : [])),
+        this.entriesOf(runId).flatMap((entry) =>
+          entry.kind === "intent" && entry.verb === "arm" ? entry.hosts : [],
+        ),
       ),
     ];
   }

@@ -1,7 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { DISTRIBUTIONS } from "#model/index.js";
+import { withFullSudo } from "../builders/lab-login.js";
 import { Site } from "../everyday/site.js";
-import { type KubeadmOptions, kubeadmDesign, REQUEST_SECONDS } from "./design.js";
+import { type KubeadmOptions, kubeadmDesign, NETWORKS, REQUEST_SECONDS } from "./design.js";
 
 /** The requests of one kind, from the clients on all nodes. */
 interface RequestCount {
@@ -21,10 +22,12 @@ const KUBECTL = DISTRIBUTIONS.kubeadm.kubectl;
 export class KubeadmSite extends Site {
   /** A little more than a client waits for an answer. */
   private readonly requestMs: number;
+  private readonly routers: readonly string[];
 
   constructor(options: KubeadmOptions) {
     super(kubeadmDesign(options), options.log ?? "/dev/null");
     this.requestMs = (options.requestSeconds ?? REQUEST_SECONDS) * 1000 + 200;
+    this.routers = (options.networks ?? NETWORKS).routers;
   }
 
   /** Resolves when all clients get their answers. */
@@ -40,6 +43,24 @@ export class KubeadmSite extends Site {
   /** What a kind of site changes before the Service and its clients start. */
   protected prepare(): Promise<void> {
     return Promise.resolve();
+  }
+
+  override init(): Promise<void> {
+    return this.readAll(() => super.init());
+  }
+
+  /** Writes a snapshot to that directory. */
+  collect(folder: string): Promise<string> {
+    return this.readAll(() => this.sh(`pointsman collect --ssh-config "$SSH_CONFIG" --out ${folder}`));
+  }
+
+  /** Only root can read kubeadm's files and ask its API server. */
+  private readAll<T>(work: () => Promise<T>): Promise<T> {
+    const hosts = [...this.nodes, ...this.routers];
+    return withFullSudo(
+      hosts.map((host) => (script, input) => this.feed(host, script, input)),
+      work,
+    );
   }
 
   /** Runs kubectl at the console of a server. */

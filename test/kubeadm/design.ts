@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { LabFile, ProxyMode } from "#hosts/lab/index.js";
+import { LAB_USER } from "../builders/lab-login.js";
 import { writeFiles } from "../cli/snapshot-files.js";
 import type { SiteDesign } from "../everyday/site.js";
 
@@ -38,7 +39,7 @@ interface Networks {
   readonly routers: readonly string[];
 }
 
-const NETWORKS: Networks = { lanLength: 24, office: "10.50.0", routers: ["gw", "gw2"] };
+export const NETWORKS: Networks = { lanLength: 24, office: "10.50.0", routers: ["gw", "gw2"] };
 
 export const REQUEST_SECONDS = 3;
 
@@ -50,7 +51,9 @@ export function kubeadmDesign(options: KubeadmOptions): SiteDesign {
   const { families = [4], networks = NETWORKS } = options;
   const { office, routers } = networks;
   const logins = inFamily(
-    ["root@10.10.0.11", ...routers.map((router) => `root@${office}.${numberOf(router)}`)].join(" "),
+    ["10.10.0.11", ...routers.map((router) => `${office}.${numberOf(router)}`)]
+      .map((ip) => `${LAB_USER}@${ip}`)
+      .join(" "),
     families[0],
   );
   const routed = options.podRoutes === "daemon" ? [] : nodes;
@@ -72,6 +75,7 @@ export function kubeadmDesign(options: KubeadmOptions): SiteDesign {
     },
     filesOf: (host) => (nodes.includes(host) ? nodeFiles(options) : []),
     units: Object.fromEntries(nodes.map((node) => [node, "kubelet"])),
+    install: (site) => site.sh(`sed -i 's/^  User .*/  User ${LAB_USER}/' "$SSH_CONFIG"`),
     discover: (site) => site.sh(`pointsman init ${logins} --ssh-config "$SSH_CONFIG"`),
   };
 }

@@ -1,6 +1,7 @@
 import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, afterEach, beforeAll, expect, it } from "vitest";
 import { KubeadmSite } from "./cluster.js";
 import { awaitHolders, failOver, useKubeVip } from "./kube-vip.js";
@@ -33,8 +34,9 @@ async function plan(entry: string): Promise<void> {
   await site.sh("pointsman plan --change change.yaml -o plan.json");
 }
 
-/** A kubelet reports its address every 10 s, so a wrong one has shown by the end of a run's checks. */
+/** A kubelet reports its address every 10 s, and a run may end sooner. */
 async function expectOneHolderEach(): Promise<void> {
+  await sleep(12_000);
   for (const address of [VIP, SHOP]) expect.soft(await awaitHolders(site, address), address).toHaveLength(1);
   const shown = await site.kubectl("get nodes -o 'jsonpath={..status.addresses[*].address}'");
   expect.soft(shown.split(/\s+/).filter((address) => [VIP, SHOP].includes(address))).toEqual([]);
@@ -52,7 +54,7 @@ it("A failover makes no plan stale and no check fail", { timeout: HOUR }, async 
   await plan("hosts: role=node, prefix: 23");
   await failOver(site, SHOP);
   await failOver(site, VIP);
-  await site.sh('pointsman collect --ssh-config "$SSH_CONFIG" --out ../failed-over');
+  await site.collect("../failed-over");
   await site.sh("pointsman check --snapshot ../failed-over");
   await applyAndRollBack(() => failOver(site, SHOP));
 });

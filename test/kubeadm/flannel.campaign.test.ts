@@ -143,7 +143,7 @@ async function measure({ lostOfApi = 0 }: Row, command: string): Promise<string>
 async function applyAndRollBack(row: Row): Promise<void> {
   const before = await readState();
   expect(before).not.toMatch(row.comes);
-  expect.soft(await plan(row.entry)).not.toContain("# by hand");
+  expect.soft(await plan(row.entry)).not.toContain("Manual steps");
   expect(JSON.parse(site.read("plan.json")).result).toBe("proved");
   const forward = await measure(row, "apply plan.json --log-watch 0");
   const after = await readState();
@@ -163,7 +163,7 @@ describe("vxlan", () => {
 
   it("a healthy cluster is recognised, and has no findings", async () => {
     expect(site.read("pointsman.yaml")).toContain("pod network: flannel, vxlan");
-    await site.sh('pointsman collect --ssh-config "$SSH_CONFIG" --out now');
+    await site.collect("now");
     expect(await site.sh("pointsman check --snapshot now 2>&1")).toBe("5 hosts: no findings.");
   });
 

@@ -93,7 +93,7 @@ describe("The address pools of a real cluster", { timeout: LIMIT_MS }, () => {
   it("pass `check`, until one that only the cluster has covers the nodes", async () => {
     expect(await site.sh("pointsman check --json")).not.toContain('"rule": "pool-');
     await deploy(POOLS.metallb(range(10, 30), "wide"));
-    await site.attempt("operator", "pointsman collect --out ../wide");
+    await site.collect("../wide");
     await site.kubectl("delete ipaddresspool wide");
     const { findings } = JSON.parse(
       await site.sh("pointsman check --fleet pointsman.yaml --snapshot ../wide --json", FOUND),
@@ -129,7 +129,7 @@ describe("The address pools of a real cluster", { timeout: LIMIT_MS }, () => {
     const before = await readObjects();
     const entry = "hosts: role=node, renumber: { from: 10.10.0.0/24, to: 10.20.0.0/24 }, gateway: 10.20.0.1";
     site.write("change.yaml", `version: 1\nchanges:\n  - { ${entry} }\n`);
-    expect(await site.sh("pointsman plan --change change.yaml -o plan.json")).not.toContain("# by hand");
+    expect(await site.sh("pointsman plan --change change.yaml -o plan.json")).not.toContain("Manual steps");
     await site.sh(`${APPLY} --sync`);
     await expectServices(START, "10.20.0");
     expect(await readObjects()).toBe(before.replaceAll("10.10.", "10.20."));

@@ -1,8 +1,10 @@
 import { expect, it, onTestFinished } from "vitest";
 import { followRunbook } from "../builders/follow-runbook.js";
+import { HAS_NARROW_RULE } from "../builders/lab-login.js";
 import { KubeadmSite } from "./cluster.js";
 
-it("A runbook gives a real control plane a new address, and the old one back", async () => {
+it("A runbook gives a real control plane a new address, and the old one back", async ({ skip }) => {
+  skip(HAS_NARROW_RULE, "a runbook needs root");
   const site = new KubeadmSite({ name: "book", servers: 1, requestSeconds: 20 });
   onTestFinished(() => site.remove());
   await site.boot();

@@ -1,11 +1,12 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { buildMeasure } from "#apply/prepare/index.js";
 import { type Cell, type CellReading, readWorkloadTarget } from "#model/probes/index.js";
+import { HAS_NARROW_RULE } from "../builders/lab-login.js";
 import { KubeadmSite } from "./cluster.js";
 import { consoleSessions } from "./console-sessions.js";
 
 const site = new KubeadmSite({ name: "wl", servers: 1 });
-const APPLY = "pointsman apply plan.json --yes --guarded --log-watch 0 --state ../state";
+const APPLY = "pointsman apply plan.json --yes --guarded --state ../state";
 const ALL = [
   "api",
   "cluster-dns",
@@ -57,7 +58,8 @@ beforeAll(async () => {
 
 afterAll(() => site.remove(), 120_000);
 
-describe("On a real cluster, the gates", () => {
+// Only root can send from pods, and ask the API server.
+describe.skipIf(HAS_NARROW_RULE)("On a real cluster, the gates", () => {
   it("roll back a guarded change that only pods notice", async () => {
     site.write("rule", "PREROUTING -i cni0 -d 10.96.0.0/12 -j DROP\n");
     await plan({

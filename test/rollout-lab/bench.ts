@@ -2,9 +2,11 @@ import { spawn } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import type { NamedReach } from "#apply/prepare/index.js";
 import { labExec, labStateFolder, openLab } from "#hosts/lab/index.js";
 import { hostId } from "#model/index.js";
 import { buildLab, removeLab } from "../../src/commands/lab/lab.js";
+import { HAS_NARROW_RULE, installNarrowRule } from "../builders/lab-login.js";
 import { ROOT } from "../repository/root.js";
 import {
   type ControllerEnd,
@@ -13,6 +15,7 @@ import {
   startController,
 } from "./kill-controller.js";
 import type { SmallFleet } from "./small-fleets.js";
+import { openSshDoors } from "./ssh-doors.js";
 
 const INSPECTION_MS = 20;
 
@@ -54,11 +57,13 @@ export interface KnownEnds {
   readonly new: ReadonlyMap<string, string>;
 }
 
+const REQUEST_SECONDS = Number(process.env["POINTSMAN_CAMPAIGN_REQUEST_SECONDS"] ?? 5);
+
 /** The shortest deadline that these plans' budget allows with this request timeout. */
 export const QUICK = {
   logWatchSeconds: 0,
-  deadlineSeconds: 42,
-  requestTimeoutMs: 5000,
+  deadlineSeconds: 27 + 3 * REQUEST_SECONDS,
+  requestTimeoutMs: REQUEST_SECONDS * 1000,
   confirmMarginSeconds: 5,
 } as const;
 
@@ -75,11 +80,13 @@ export class Bench {
   readonly lab: string;
   readonly fleet: SmallFleet;
   readonly stateFolder: string;
+  #reach: NamedReach;
 
   private constructor(lab: string, fleet: SmallFleet) {
     this.lab = lab;
     this.fleet = fleet;
     this.stateFolder = join(fleet.folder, `state-${lab}`);
+    this.#reach = { kind: "lab", name: lab };
   }
 
   /** Builds the lab, with the initial files on its hosts. */
@@ -91,6 +98,7 @@ export class Bench {
     const bench = new Bench(lab, fleet);
     try {
       for (const host of fleet.hosts) await bench.#seed(host);
+      if (HAS_NARROW_RULE && kind === "netns") await bench.#useSsh();
       return bench;
     } catch (error) {
       await bench.remove();
@@ -105,6 +113,34 @@ export class Bench {
     }
   }
 
+  async #useSsh(): Promise<void> {
+    const { hosts, folder } = this.fleet;
+    const configFile = await openSshDoors(this.lab, hosts, join(folder, `ssh-${this.lab}`));
+    this.#reach = { kind: "ssh", configFile };
+    await Promise.all(hosts.map((host) => this.reinstall(host)));
+  }
+
+  /** With the narrow sudo rule, root must install the host program on a host that has an empty state directory. */
+  async reinstall(host: string): Promise<void> {
+    if (this.#reach.kind === "ssh")
+      await installNarrowRule((script, input) => this.must(host, ["sh", "-c", script], input), false);
+  }
+
+  /** The options with which a command reaches the hosts. */
+  get reachOptions(): readonly string[] {
+    const reach = this.#reach;
+    return reach.kind === "ssh" ? ["--ssh-config", reach.configFile ?? ""] : ["--lab", this.lab];
+  }
+
+  /** A controller that logs in has no network, so that it can reach nothing but the lab. */
+  get #prefix(): readonly string[] {
+    return this.#reach.kind === "ssh" ? ["unshare", "--net"] : [];
+  }
+
+  #start(order: ControllerOrder): RunningController {
+    return startController(order, this.#prefix);
+  }
+
   async remove(): Promise<void> {
     await removeLab(this.lab);
   }
@@ -117,14 +153,14 @@ export class Bench {
   }
 
   startApply({ kill = null, policy = {} }: ApplyChoice = {}): RunningController {
-    return startController({
+    return this.#start({
       verb: "apply",
       kill,
       request: {
         planPath: this.fleet.planPath,
         fleetPath: this.fleet.fleetFile,
         stateFolder: this.stateFolder,
-        reach: { kind: "lab", name: this.lab },
+        reach: this.#reach,
         policy: { ...QUICK, ...policy },
         configuration: null,
         systems: {},
@@ -135,7 +171,7 @@ export class Bench {
   }
 
   startAgain(verb: "resume" | "rollback", kill: Kill = null): RunningController {
-    return startController({
+    return this.#start({
       verb,
       kill,
       request: {
@@ -158,8 +194,9 @@ export class Bench {
 
   /** Runs a command as an operator types it. Pass `state` to simulate another machine. */
   say(verb: string, words: readonly string[] = [], state = this.stateFolder, cwd = ROOT): Promise<Said> {
-    const all = [join(ROOT, "bin", "pointsman"), verb, ...words, "--state", state];
-    const child = spawn(process.execPath, all, { cwd, stdio: ["ignore", "pipe", "pipe"] });
+    const [program = "", ...first] = [...this.#prefix, process.execPath, join(ROOT, "bin", "pointsman")];
+    const all = [...first, verb, ...words, "--state", state];
+    const child = spawn(program, all, { cwd, stdio: ["ignore", "pipe", "pipe"] });
     let text = "";
     for (const stream of [child.stdout, child.stderr])
       stream.setEncoding("utf8").on("data", (piece: string) => {
@@ -171,7 +208,7 @@ export class Bench {
   /** `apply`, as an operator types it. */
   sayApply(words: readonly string[] = [], state = this.stateFolder): Promise<Said> {
     const { planPath, fleetFile } = this.fleet;
-    const fixed = [planPath, "--yes", "--fleet", fleetFile, "--lab", this.lab, "--log-watch", "0"];
+    const fixed = [planPath, "--yes", "--fleet", fleetFile, ...this.reachOptions, "--log-watch", "0"];
     return this.say("apply", [...fixed, ...words], state);
   }
 

@@ -156,6 +156,7 @@ export function rebootedForgetful(host: string, moment: Moment): Work<Trial> {
     for (const name of readdirSync(bench.stateOnHost(host)))
       rmSync(join(bench.stateOnHost(host), name), { recursive: true });
     await labStart(bench.lab, host);
+    await bench.reinstall(host);
     const resumed = await bench.say("resume");
     const rolled = await bench.startAgain("rollback").end;
     const standing = await bench.standing(ends);

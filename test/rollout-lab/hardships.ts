@@ -66,6 +66,7 @@ export function fullDisk(host: string, when: When): Work<Trial> {
     prepare: async (bench) => {
       const script = 'mkdir -p "$1" && mount -t tmpfs -o size=1m,mode=700 tmpfs "$1"';
       await bench.must(host, ["sh", "-c", script, "sh", bench.stateOnHost(host)]);
+      await bench.reinstall(host);
     },
     strike: async (bench) => {
       const script = 'cat /dev/zero >"$1/ballast" 2>/dev/null; [ -s "$1/ballast" ]';

@@ -41,7 +41,7 @@ export const DAMAGES: readonly Damage[] = [
   {
     what: "a number is another one",
     done: (lines) =>
-      edited(lines, 1, (line) => line.replace('"deadlineSeconds":42', '"deadlineSeconds":9000')),
+      edited(lines, 1, (line) => line.replace(/"deadlineSeconds":\d+/, '"deadlineSeconds":9000')),
     said: /Entry 1: expected `hash`/,
     code: ALTERED,
   },
@@ -93,7 +93,7 @@ export function damagedJournal({ what, done, said, code }: Damage): Work<Trial> 
     const damaged = done(whole.split("\n").slice(0, -1));
     writeFileSync(file, damaged);
     const before = await records(bench);
-    const answer = await bench.say("resume", ["--lab", bench.lab]);
+    const answer = await bench.say("resume", bench.reachOptions);
     const problems = [
       ...(answer.code === code ? [] : [`exit code ${answer.code}, expected ${code}`]),
       ...(said.test(oneLine(answer.text)) ? [] : [`said ${answer.text}`]),

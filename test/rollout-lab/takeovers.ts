@@ -25,7 +25,7 @@ function openSecondMachine(bench: Bench): SecondMachine {
   const [state, clone] = [`${bench.stateFolder}-elsewhere`, `${bench.stateFolder}-clone`];
   mkdirSync(clone);
   cpSync(bench.fleet.fleetFile, join(clone, "pointsman.yaml"));
-  return { state, say: (verb, ...words) => bench.say(verb, [...words, "--lab", bench.lab], state, clone) };
+  return { state, say: (verb, ...words) => bench.say(verb, [...words, ...bench.reachOptions], state, clone) };
 }
 
 /** The controller is killed around an entry and its state directory is deleted. A second machine then ends the run. */
