@@ -1,6 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "vitest";
+import type { JournalEntry } from "#apply/engine/index.js";
 import type { ControllerEnd } from "../rollout-lab/kill-controller.js";
 import type { Harm } from "./harms.js";
 import type { GuardedSite } from "./site.js";
@@ -8,8 +9,8 @@ import type { GuardedSite } from "./site.js";
 /** Longer than a rollback timer and a rollback. */
 const PATIENT = { timeout: 120_000, interval: 3000 };
 
-/** Plans and applies a harmful change, and returns the number of its journal entries. */
-export async function tryHarm(site: GuardedSite, harm: Harm): Promise<number> {
+/** Plans and applies a harmful change, and returns its journal. */
+export async function tryHarm(site: GuardedSite, harm: Harm): Promise<readonly JournalEntry[]> {
   const before = await site.state();
   await site.plan(harm);
   const end = await site.start("apply").end;
@@ -17,7 +18,7 @@ export async function tryHarm(site: GuardedSite, harm: Harm): Promise<number> {
   expect(end).toMatchObject({ outcome: { kind: "rolled-back", why: expect.stringMatching(harm.cause) } });
   expectOnlyFirst(site, end);
   expect(await findChanges(site, before)).toEqual([]);
-  return end.kind === "ended" ? end.entries : 0;
+  return end.kind === "ended" ? site.entriesOf(end.runId) : [];
 }
 
 /** Kills the controller after a journal entry. The hosts must recover alone, before another controller ends the run. */
