@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { DISTRIBUTIONS } from "#model/index.js";
 import { withFullSudo } from "../builders/lab-login.js";
+import type { Run } from "../cli/command-line.js";
 import { Site } from "../everyday/site.js";
 import { type KubeadmOptions, kubeadmDesign, NETWORKS, REQUEST_SECONDS } from "./design.js";
 
@@ -45,21 +46,14 @@ export class KubeadmSite extends Site {
     return Promise.resolve();
   }
 
-  override init(): Promise<void> {
-    return this.readAll(() => super.init());
-  }
-
-  /** Writes a snapshot to that directory. */
-  collect(folder: string): Promise<string> {
-    return this.readAll(() => this.sh(`pointsman collect --ssh-config "$SSH_CONFIG" --out ${folder}`));
-  }
-
-  /** Only root can read kubeadm's files and ask its API server. */
-  private readAll<T>(work: () => Promise<T>): Promise<T> {
+  /** The narrow sudo rule is for runs. What comes before them must read root's files, the firewalls and the API. */
+  override attempt(host: string, script: string): Promise<Run> {
+    const run = () => super.attempt(host, script);
+    if (host !== "operator" || !/pointsman (?:init|collect|check|plan)\b/.test(script)) return run();
     const hosts = [...this.nodes, ...this.routers];
     return withFullSudo(
-      hosts.map((host) => (script, input) => this.feed(host, script, input)),
-      work,
+      hosts.map((each) => (text, input) => this.feed(each, text, input)),
+      run,
     );
   }
 

@@ -54,7 +54,7 @@ it("A failover makes no plan stale and no check fail", { timeout: HOUR }, async 
   await plan("hosts: role=node, prefix: 23");
   await failOver(site, SHOP);
   await failOver(site, VIP);
-  await site.collect("../failed-over");
+  await site.sh('pointsman collect --ssh-config "$SSH_CONFIG" --out ../failed-over');
   await site.sh("pointsman check --snapshot ../failed-over");
   await applyAndRollBack(() => failOver(site, SHOP));
 });

@@ -163,7 +163,7 @@ describe("vxlan", () => {
 
   it("a healthy cluster is recognised, and has no findings", async () => {
     expect(site.read("pointsman.yaml")).toContain("pod network: flannel, vxlan");
-    await site.collect("now");
+    await site.sh('pointsman collect --ssh-config "$SSH_CONFIG" --out now');
     expect(await site.sh("pointsman check --snapshot now 2>&1")).toBe("5 hosts: no findings.");
   });
 

@@ -93,7 +93,7 @@ describe("The address pools of a real cluster", { timeout: LIMIT_MS }, () => {
   it("pass `check`, until one that only the cluster has covers the nodes", async () => {
     expect(await site.sh("pointsman check --json")).not.toContain('"rule": "pool-');
     await deploy(POOLS.metallb(range(10, 30), "wide"));
-    await site.collect("../wide");
+    await site.attempt("operator", "pointsman collect --out ../wide");
     await site.kubectl("delete ipaddresspool wide");
     const { findings } = JSON.parse(
       await site.sh("pointsman check --fleet pointsman.yaml --snapshot ../wide --json", FOUND),

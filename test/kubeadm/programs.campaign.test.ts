@@ -37,7 +37,7 @@ describe.each(Object.entries(SETUPS))("%s", (_, setup) => {
   afterAll(() => (site.design.keptIn ? undefined : site.remove()), HOUR);
 
   it("a healthy cluster has no findings", async () => {
-    await site.collect("../now");
+    await site.sh('pointsman collect --ssh-config "$SSH_CONFIG" --out ../now');
     expect(await site.sh("pointsman check --snapshot ../now 2>&1")).toMatch(/^\d hosts: no findings\.$/);
   });
 
