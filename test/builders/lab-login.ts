@@ -11,7 +11,7 @@ export const HAS_NARROW_RULE = LOGIN === "sudo";
 export const LAB_USER = HAS_NARROW_RULE ? "ops" : "root";
 
 /** Runs a script as root on one host, with this input. Throws if it fails. */
-export type RootConsole = (script: string, input: string) => Promise<string>;
+type RootConsole = (script: string, input: string) => Promise<string>;
 
 const RULES = "/etc/sudoers.d/ops";
 
