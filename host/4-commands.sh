@@ -175,7 +175,6 @@ run_line() {
     service-start:*)
       within "$2" "$(cat "$R/units")" || return 0 # it was not running before
       systemctl start "$2" && systemctl is-active "$2" >/dev/null ;;
-    address-probe:*) shift && address_probe "$@" ;;
     address-wait:*) address_wait "$2" "$3" ;;
     ip:-6:addr*)
       said=$("$@" 2>&1) && return

@@ -7,12 +7,6 @@ checked_line() {
     lease-renew:*) checked_lease_line "$@"; return ;;
     lease-gateway:3) link=$2 && find_script_client; return ;;
     address-wait:3) case $3 in *[!0-9a-f:.]*) ;; *:*) return 0 ;; esac ;;
-    address-probe:*)
-      trouble="line $n: expected words such as LINK,ADDRESS,ADDRESS,ADDRESS,ADDRESS, found \`$*\`"
-      shift
-      for word; do checked_owner_probe "$word" || return; done
-      trouble=''
-      return ;;
     cutover-begin:1) return 0 ;;
     cutover-end:*) case $* in */*) ;; *) return 0 ;; esac ;;
     repeat-at-boot:1) services=no && empty "$R/repeats"; return ;;

@@ -6,8 +6,6 @@ case $verb:$# in
     seconds=$3 ;;
 esac
 case $verb in
-  who-has) shift && who_has "$@" ;;
-  address-probe) shift && probe_by_hand "$@" ;;
   allow) shift 2 && allow "$@" ;;
   arm | extend | check | revert) "$verb" "${3:-}" ;;
   confirm-revert) confirm_revert ;;

@@ -7,7 +7,7 @@ import type { TakenAddress } from "./list-new-addresses.js";
 /** The name of the pre-flight check. Skipping it also skips the probes under the rollback timer. */
 export const NEW_ADDRESS = "new-address";
 
-/** What `--accept` takes for an address that another machine has, also in `plan`. host/4-arp.sh prints the same. */
+/** What `--accept` takes for an address that another machine has, also in `plan`. host/lib/address-owners.sh prints the same. */
 export function nameOfConflict(ip: Ip): string {
   return `address-in-use:${formatIp(ip)}`;
 }

@@ -1,9 +1,8 @@
 # shellcheck shell=dash
-# shellcheck disable=SC2034,SC2154 # the parts of the program share the variables that 0-start.sh lists
+# ARP probes, with whatever tool the host has.
+. 0-start.sh
 
-# --- ARP probes
-
-# who-has LINK,ADDRESS...: asks for all at once. Prints each word, and the MAC address that answers, or `none`, or `unsent`.
+# LINK,ADDRESS...: asks for all at once. Prints each word, and the MAC address that answers, or `none`, or `unsent`.
 who_has() {
   local pair
   for pair; do checked_probe "$pair" || usage "expected LINK,ADDRESS, found \`$pair\`"; done
@@ -74,34 +73,4 @@ ask_kernel() { # LINK ADDRESS
     *INCOMPLETE* | *FAILED*) if ip route show dev "$1" to match "$2" | grep -v ' via ' | grep -q ' src '; then say none; else say unsent; fi ;;
     *) say unsent ;;
   esac
-}
-# The staged command `address-probe`, for links that only its own step sets up. All its words are probed at once.
-address_probe() {
-  local word taken
-  # shellcheck disable=SC2086 # the word is split at its commas
-  taken=$(for word; do (IFS=, && set -- $word && IFS=$SPACES && name_owner "$@") & done; wait)
-  [ -z "$taken" ] || { say "$taken"; return 1; }
-}
-# The same as a subcommand, for runbooks.
-probe_by_hand() {
-  local word taken
-  for word; do checked_owner_probe "$word" || usage "expected LINK,ADDRESS,ADDRESS,ADDRESS,ADDRESS, found \`$word\`"; done
-  taken=$(address_probe "$@") || refuse "$taken"
-}
-checked_owner_probe() { case $1 in *,*,*,*,*) checked_probe "$1" ;; *) return 1 ;; esac; }
-# LINK ADDRESS, three unused addresses, and the MAC addresses that may answer. One that answers for two of the three is a proxy.
-name_owner() {
-  local owner waiver=", or add \`--accept address-in-use:$2\`"
-  [ "$verb" != address-probe ] || waiver=''
-  for _ in 1 2 3 4 5; do
-    if ip -o link show dev "$1" | grep -q NO-CARRIER; then sleep 1; fi
-  done
-  owner=$(ask_arp "$1" "$2" 2>/dev/null)
-  if [ "$owner" = unsent ]; then
-    say "no ARP probe for $2 could be sent on \`$1\`. Install \`arping\`${waiver:+, or add \`--accept unprobed-address:$2\`}"
-    return
-  fi
-  case " $* none " in *" $owner "*) return ;; esac
-  [ "$(who_has "$1,$3" "$1,$4" "$1,$5" | grep -c " $owner")" -ge 2 ] ||
-    say "$2 is in use: $owner answers ARP for it on \`$1\`. Choose another address$waiver"
 }
