@@ -135,6 +135,11 @@ heard() {
   last=$(readlink "$S/claims/last") || return 0
   [ "${last#*@}" = "$by" ] || refuse_taken_over "$last"
 }
+read_caller() { # NAME[@CONTROLLER]; sets boot, ID and by
+  read -r boot </proc/sys/kernel/random/boot_id
+  ID=$1 by=''
+  case $ID in ?*@?*) by=${ID#*@} ID=${ID%%@*} ;; esac
+}
 refuse_taken_over() { reason taken-over "$1"; refuse "taken over by $1"; }
 refuse_claimed() { reason claimed "$1"; refuse "claimed by $1"; }
 

@@ -26,9 +26,7 @@ fi
 case $S in
   /*[!A-Za-z0-9/._-]* | [!/]* | */../* | *//* | */ | '') usage "POINTSMAN_STATE: expected an absolute path of letters, digits and ./_-, found \`$S\`" ;;
 esac
-read -r boot </proc/sys/kernel/random/boot_id
-ID=${2:-} by=''
-case $ID in ?*@?*) by=${ID#*@} ID=${ID%%@*} ;; esac
+read_caller "${2:-}"
 R=$S/records/$ID
 case $verb:$# in
   version:1) sum_of "$0" && printf 'pointsman-host 2 %.12s\nscripts%s\n' "$s" "$(list_scripts)" && exit ;; # hashes itself, because a sudo user cannot compare the file

@@ -10,7 +10,6 @@ case $verb in
   arm | extend | check | revert) "$verb" "${3:-}" ;;
   confirm-revert) confirm_revert ;;
   network-at-boot) network_at_boot ;;
-  trial-boot) shift 2 && trial_boot "$@" ;;
   *) "$verb" ;;
 esac
 exit # scripts may follow, which are not for this shell

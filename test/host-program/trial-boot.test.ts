@@ -5,9 +5,9 @@ import { dirname, join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { ROOT } from "../repository/root.js";
 
-/** A script of host/ that takes `boot` in the working directory for /boot. */
+/** A script of host/, without the files that it names, that takes `boot` in the working directory for /boot. */
 const read = (path: string): string =>
-  readFileSync(join(ROOT, "host", path), "utf8").replaceAll(/(?<![\w}])\/boot\b/g, "boot");
+  readFileSync(join(ROOT, "host", path), "utf8").replaceAll(/^\. .*/gm, "").replaceAll(/(?<![\w}])\/boot\b/g, "boot");
 
 function run(script: string, files: Readonly<Record<string, string>>): string {
   const cwd = mkdtempSync(join(tmpdir(), "trial-boot-"));
@@ -30,7 +30,7 @@ it.each([
 });
 
 it("A rollback also restores the firmware's copy of the initramfs, and no other", () => {
-  const script = `${read("8-trial-boot.sh")}
+  const script = `${read("lib/initramfs.sh")}
 R=.
 names() { ls "$1" | sed -n "s/^$2//p"; }
 same_text() { cmp -s "$1" "$2"; }
@@ -56,7 +56,7 @@ describe("The facts that a boot must keep", () => {
       "\u0001routes",
       ...routes,
     ].join("\n");
-    return run(`${read("8-trial-boot.sh")}\nOTHERS=^lo awk "$BOOT_FACTS" input | sort -u`, { input }).split(
+    return run(`${read("lib/boot-facts.sh")}\nOTHERS=^lo awk "$BOOT_FACTS" input | sort -u`, { input }).split(
       "\n",
     );
   };
