@@ -1,5 +1,6 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { STATE_FOLDER } from "#model/index.js";
 import { testPlaces } from "../lab-hosts/places.js";
 import { RenumberLab } from "./renumber-lab.js";
 import { expectAt, expectSuccess, quickPlan } from "./trials.js";
@@ -39,6 +40,9 @@ describe("Three servers and an agent", () => {
     await expectAt(lab, "after");
     const status = "ETCDCTL_API=3 etcdctl snapshot status /var/backups/etcd/*-p*.db -w json";
     expect(await lab.sh("s1", status)).toContain('"hash"');
+    // No script has come after the first record, when a disk might have been full.
+    const late = `cd ${STATE_FOLDER} && for record in [rh]*/*/serial; do find pointsman-host -newer "$record"; done`;
+    for (const { name } of lab.nodes) expect(await lab.sh(name, late)).toBe("");
     const { lost, away } = await writers.verdict();
     expect(lost).toEqual([]);
     expect(away.map(({ host }) => host)).toEqual(["s1", "s2", "s3", "s1", "s1", "s2", "s2", "s3", "s3"]);

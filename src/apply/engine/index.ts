@@ -28,6 +28,7 @@ export { batchesAfterRollback } from "./cluster/restart-again.js";
 export { contradictions } from "./compare-with-hosts.js";
 export { LONGEST_WATCH_SECONDS } from "./gates/heartbeats.js";
 export { HostClient, type HostClientOptions } from "./host-client/host-client.js";
+export { withScriptsOfRun } from "./host-client/run-scripts.js";
 export { tryArming } from "./host-client/subcommands.js";
 export { hashOf, renderEntry, sealEntry } from "./journal/chain.js";
 export type { HostSubcommand, JournalEntry, JournalNote, NewJournalEntry } from "./journal/entry.js";

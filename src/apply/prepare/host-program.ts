@@ -7,7 +7,7 @@ import { cached, sha256Of, withDefinitions } from "#model/index.js";
 const SCRIPT_FOLDERS = ["activation", "lib", "requests", "steps"];
 
 /** This package's host program. Its `text` has all scripts, for a host on which Pointsman cannot add any. */
-export function readHostProgram(): Required<Omit<HostProgram, "folderOf">> {
+export function readHostProgram(): Required<Omit<HostProgram, "folderOf" | "scriptsOf">> {
   const paths = SCRIPT_FOLDERS.flatMap((folder) => listFiles(folder).map((name) => `${folder}/${name}`));
   const scripts = new Map(paths.map((path) => [path, withDefinitions(readFile(path))]));
   const program = joinParts(paths);

@@ -1,5 +1,5 @@
 import { resolve } from "node:path";
-import { HostClient, type HostProgram, type HostStatus } from "#apply/engine/index.js";
+import { HostClient, type HostProgram, type HostStatus, type RunProgram, withScriptsOfRun } from "#apply/engine/index.js";
 import {
   collectSnapshot,
   describeDetour,
@@ -58,6 +58,8 @@ export interface HostsRequest {
   readonly requestTimeoutMs: number;
   /** The host program's directory, by host; unlisted hosts use `/var/lib/pointsman`. */
   readonly stateFolders: ReadonlyMap<string, string>;
+  /** The run that is to begin. Its scripts then come with the first installation, and cost no request of their own. */
+  readonly program?: RunProgram;
   readonly logins?: SharedLogins | undefined;
   /** Asked before a host gets its first session; it may ask the host itself. Returns null, or why there is none. Missing: all get one. */
   readonly admit?: (host: HostId, hosts: Unguarded) => Promise<Unreachable | null>;
@@ -75,7 +77,8 @@ export function openHosts(request: HostsRequest): Result<OpenedHosts, Failure> {
     const folder = opened.value.folderOf(host);
     return folder === STATE_FOLDER ? (stateFolders.get(host) ?? folder) : folder;
   };
-  const hostProgram: HostProgram = { ...readHostProgram(), folderOf };
+  const plain: HostProgram = { ...readHostProgram(), folderOf };
+  const hostProgram = request.program === undefined ? plain : withScriptsOfRun(plain, request.program);
   const admitted = admitFirst({ reach: maskAnswers(opened.value.reach), hostProgram }, request);
   const { reach, failed, leaveOut, lostLogins } = trackFailures(admitted);
   const sessionOf = probeSessions(reach);

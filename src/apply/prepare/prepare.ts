@@ -100,7 +100,7 @@ export async function prepareRun(request: ApplyRequest): Promise<Result<Prepared
     clusters: fleet.value?.clusters ?? wholeClustersOf(plan),
     program: program.value,
     buildAgain: build,
-    hosts: { ...hosts, requestTimeoutMs: program.value.policy.requestTimeoutMs },
+    hosts: { ...hosts, program: program.value, requestTimeoutMs: program.value.policy.requestTimeoutMs },
     oldTexts: writes ? readOldTexts(plan, planned) : new Map(),
     checkout: program.value.policy.persist === "never" ? null : buildCheckoutNote(planned),
     configurationFolder:

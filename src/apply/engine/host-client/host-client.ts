@@ -181,7 +181,8 @@ export class HostClient {
     const asked = replyOf(answer);
     if (asked.kind === "unreachable") return asked;
     const installed = asked.kind === "done" ? parseVersion(asked.value) : null;
-    const upload = chooseUpload(hostProgram, isMissing(answer) ? "missing" : installed, scripts);
+    const wanted = [...(hostProgram.scriptsOf?.(this.host) ?? []), ...scripts];
+    const upload = chooseUpload(hostProgram, isMissing(answer) ? "missing" : installed, wanted);
     if (upload === null) return asked;
     const holder = installed === null || upload.isAddition ? null : await this.#holder();
     if (holder !== null && holder !== speaker?.run) return speaker === undefined ? asked : claimedBy(holder);

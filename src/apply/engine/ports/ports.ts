@@ -118,6 +118,8 @@ export interface HostProgram extends ProgramFile {
    * program has no scripts.
    */
   readonly withScripts?: (names: readonly string[]) => ProgramFile;
+  /** The scripts that a host gets with the program. Missing: none, and each comes when a request lacks it. */
+  readonly scriptsOf?: (host: HostId) => readonly string[];
   /** The directory with the program and its state on a host; defaults to `/var/lib/pointsman`. */
   readonly folderOf?: (host: HostId) => string;
 }

@@ -1,6 +1,7 @@
 import type { HostId } from "#model/index.js";
 import type { Cell } from "#model/probes/index.js";
 import { HostClient, type Speaker } from "../host-client/host-client.js";
+import { withScriptsOfRun } from "../host-client/run-scripts.js";
 import type { Deadline, Speaking } from "../host-client/subcommands.js";
 import type { NewJournalEntry } from "../journal/entry.js";
 import type { NoteData, NoteName } from "../journal/note-fields.js";
@@ -37,7 +38,8 @@ export function openRun(
   ports: RunPorts,
   predecessors: Speaker["predecessors"],
 ): RunContext {
-  const { reach, hostProgram, controller, courier } = ports;
+  const { reach, controller, courier } = ports;
+  const hostProgram = withScriptsOfRun(ports.hostProgram, program);
   const { requestTimeoutMs } = program.policy;
   const speaker = { run: program.runId, controller, predecessors, courier };
   const clients = new Map(
