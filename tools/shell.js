@@ -37,7 +37,7 @@ const OLDER = new Set([
  * These name the files that they build on, and share variables with them. With `--external-sources --source-path=host`, ShellCheck
  * follows those and checks the variables too, but takes over a minute.
  */
-const JOINED = /^host\/(?:lib|requests|steps)\//;
+const JOINED = /^host\/(?:lib|requests|steps|activation\/node)\b/;
 
 const listing = ["ls-files", "-z", "--cached", "--others", "--exclude-standard", "*.sh"];
 const scripts = execFileSync("git", listing, { cwd: ROOT, encoding: "utf8" })

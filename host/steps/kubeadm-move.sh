@@ -3,7 +3,7 @@
 # in its files, and restarts their readers. `rewritten` lists the files until then, so that a rollback finishes whatever was interrupted.
 . lib/kubeadm-step.sh
 . lib/renumber.sh
-. lib/restart.sh
+. lib/restart-step.sh
 
 check_step() { check_pairs "$@"; }
 run_step() { open_kubeadm "$@"; kubeadm_move "$@"; }
@@ -21,7 +21,7 @@ kubeadm_move() {
   ! grep -qx /etc/hosts "$R/rewritten" || stop_container kube-proxy /var/lib/kube-proxy/ # a container gets a copy at its start
   served=$2
   # shellcheck disable=SC2119 # no link gets another MTU
-  systemctl daemon-reload && restart_unit && empty "$R/unsettled" || return # until the API server is back too
+  systemctl daemon-reload && restart_node && empty "$R/unsettled" || return # until the API server is back too
   ! has_manifest kube-apiserver || patiently "$(start_seconds)" is_serving || { say "the API server is not ready at $2: ${said##*"$NL"}"; return 1; }
   [ "$state" != reverting ] || rm -f "$R/unsettled"
   rm -f "$R/rewritten"

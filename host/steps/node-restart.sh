@@ -3,7 +3,7 @@
 # restart if the change never reached the unit.
 # With LINK MTU LINK MTU...: the first link has that MTU until flannel has read it. The others are set afterwards, even on failure.
 . lib/unit-step.sh
-. lib/restart.sh
+. lib/restart-step.sh
 
 check_step() {
   local word
@@ -16,7 +16,7 @@ check_step() {
 run_step() { open_unit "$1" && shift && node_restart "$@"; }
 node_restart() {
   restarted=0
-  [ "$state" = reverting ] && [ ! -e "$R/unsettled" ] || restart_unit "$@" || restarted=1
+  [ "$state" = reverting ] && [ ! -e "$R/unsettled" ] || restart_node "$@" || restarted=1
   while [ $# -gt 2 ]; do shift 2 && ip link set dev "$1" mtu "$2" || return; done
   return "$restarted"
 }

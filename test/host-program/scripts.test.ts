@@ -42,7 +42,7 @@ function findUndefined(text: string): readonly string[] {
   return [...reached].filter((name) => KNOWN.has(name) && !defined.has(name) && !["R", "ID"].includes(name));
 }
 
-describe.each(SCRIPTS.filter((path) => /^(?:requests|steps)\//.test(path)))("The script %s", (path) => {
+describe.each(SCRIPTS.filter((path) => /^(?:requests|steps|activation\/node)\b/.test(path)))("The script %s", (path) => {
   const text = scriptText(path);
 
   it("names the file of each function and constant that it uses", () => {

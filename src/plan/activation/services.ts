@@ -2,6 +2,7 @@ import { listRoutedWords } from "#formats/wg-quick/index.js";
 import { type Activation, NODE_PROGRAMS, servicesOf } from "#model/index.js";
 import { type ActivatedFile, changesMatches } from "./activated-file.js";
 import { withoutNewWarnings } from "./logged-warnings.js";
+import { runScript } from "./scripts.js";
 import {
   fail,
   hasNoNewWarnings,
@@ -108,20 +109,17 @@ export function startKeepalived(): Activation {
   };
 }
 
-/** Restarts the unit of k3s or RKE2 that runs. Its name is saved, because it may no longer run when the undo needs it. */
+/** Restarts the unit of k3s or RKE2 that runs. */
 export function kubernetes(files: readonly ActivatedFile[], renamed?: string): Activation {
   const names = files.flatMap(({ at }) => /^\/etc\/(?:systemd\/system|\w+)\/(.*)/.exec(at)?.[1] ?? []);
   const program = NODE_PROGRAMS.findLast((each) => names.some((name) => name.startsWith(each))) ?? "k3s";
   const units = [...(renamed === undefined ? [] : [renamed]), ...servicesOf(program)];
-  const unit = '"$(cat "$SAVED/unit")"';
-  const hasUnitFile = files.some(({ at }) => at.startsWith("/etc/systemd/"));
-  const restart = inTurn(hasUnitFile ? "systemctl daemon-reload" : "", `systemctl restart ${unit}`);
-  const find = `for u in ${units.join(" ")}; do systemctl -q is-active $u && echo $u >"$SAVED/unit" && exit; done`;
+  const reload = files.some(({ at }) => at.startsWith("/etc/systemd/")) ? "systemctl daemon-reload" : "";
   return {
     tool: "k3s",
     variant: "node-restart",
-    save: `${find}; ${fail(`neither ${units.join(" nor ")} is running`)}`,
-    activate: withLog(restart, unit),
-    undo: `${resetFailed(unit)}; ${restart}`,
+    save: runScript("node", "save", ...units),
+    activate: inTurn(reload, runScript("node", "restart")),
+    undo: inTurn(reload, runScript("node", "undo")),
   };
 }
