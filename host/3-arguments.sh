@@ -32,7 +32,7 @@ case $verb:$# in
   version:1) sum_of "$0" && printf 'pointsman-host 2 %.12s\nscripts%s\n' "$s" "$(list_scripts)" && exit ;; # hashes itself, because a sudo user cannot compare the file
   runs:[12]) shift && runs "$@"; exit ;;
   network:1 | network-at-boot:1) ;;
-  status:1 | holder:1 | flush:1 | kept:1 | uninstall:1 | booted:1 | restore:1 | guardable:1 | unloaded:1 | renumber:*) open_state ;;
+  status:1 | holder:1 | flush:1 | kept:1 | uninstall:1 | booted:1 | restore:1 | guardable:1 | unloaded:1 | by-hand:*) open_state ;;
   kube:* | trial-boot:[34] | claim:* | copy:2 | unclaim:2 | unlock:2 | stage:3 | stage:4 | armable:2 | arm:3 | switch:2 | extend:3 | allow:[34] | check:3 | confirm:2 | revert:[23] | confirm-revert:2 | recall:2 | release:2 | expire:2 | watch:3)
     case $ID$by in '' | -* | *[!A-Za-z0-9-]*) usage "expected letters, digits and \`-\` as the name, found \`${2:-}\`" ;; esac
     [ "${#ID}" -le 100 ] && [ "${#by}" -le 100 ] || usage 'expected a name of at most 100 characters'

@@ -16,7 +16,13 @@ open_kubeadm() {
 has_manifest() { [ -f "$KUBE/manifests/$1.yaml" ]; }
 manifest_flag() { sed -n "s/^ *- [\"']*--$2=\([^\"'[:space:]]*\).*/\1/p" "$KUBE/manifests/$1.yaml" 2>/dev/null | tail -n 1; }
 # Asks this server itself, because admin.conf may name one that is down.
-own_api() { kubectl --kubeconfig "$KUBE/admin.conf" --server "https://127.0.0.1:${api_port:-6443}" --tls-server-name kubernetes --request-timeout 10s "$@"; }
+own_api() { kubectl --kubeconfig "$KUBE/admin.conf" --server "https://$(own_endpoint)" --tls-server-name kubernetes --request-timeout 10s "$@"; }
+own_endpoint() { # a move may have changed it
+  local bound
+  bound=$(manifest_flag kube-apiserver bind-address)
+  case $bound in '' | 0.0.0.0 | ::) bound=127.0.0.1 ;; esac
+  with_port "$bound" "${api_port:-6443}"
+}
 # Whether the API server is ready, with a certificate for the address $served.
 served=''
 is_serving() { said=$(own_api --tls-server-name "$served" --request-timeout 3s get --raw /readyz 2>&1) || { sleep 1; return 1; }; }

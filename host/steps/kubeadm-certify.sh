@@ -13,6 +13,7 @@ kubeadm_certify() {
   for leaf in $(leaves); do
     file=$KUBE/pki/$leaf.crt kept=$R/${leaf#*/}
     if [ $# != 0 ]; then
+      ! cmp -s "$file" "$kept.new" || continue # a repeat must keep the first copy
       if ! { cp "$file" "$kept.old" && sign_again "$KUBE/pki/$leaf" "$*" >"$kept.new" && to_disk && filter_file "$file" cat "$kept.new"; }; then
         say "cannot add $1 to $file"
         return 1

@@ -1,10 +1,11 @@
 import { execFileSync, spawnSync } from "node:child_process";
 import { expect, it, onTestFinished } from "vitest";
-import { HostClient, type HostProgram, type RunProgram, withScriptsOfRun } from "#apply/engine/index.js";
+import { HostClient, type HostProgram, withScriptsOfRun } from "#apply/engine/index.js";
 import { readHostProgram } from "#apply/prepare/index.js";
 import { type HostSession, hostId, ok } from "#model/index.js";
+import { programWith } from "../builders/run-examples.js";
+import { batch, GUARDED, gate, stay, step } from "../rollout/scene-parts.js";
 import { makeScratch } from "../run/incident-plan.js";
-import { program, step } from "../rollout/programs.js";
 
 const HOST = hostId("h1");
 
@@ -20,7 +21,11 @@ async function installAndFill(hostProgram: HostProgram) {
   const run: HostSession["run"] = async ({ words, input = "" }) => {
     requests += 1;
     const env = { PATH: process.env["PATH"], POINTSMAN_STATE: path };
-    const { status, stdout, stderr } = spawnSync("unshare", ["-n", ...words], { input, env, encoding: "utf8" });
+    const { status, stdout, stderr } = spawnSync("unshare", ["-n", ...words], {
+      input,
+      env,
+      encoding: "utf8",
+    });
     return { kind: "ended", code: status ?? -1, stdout, stderr };
   };
   const client = new HostClient({
@@ -32,30 +37,24 @@ async function installAndFill(hostProgram: HostProgram) {
   await client.install();
   const toInstall = requests;
   await client.observe();
-  expect(spawnSync("sh", ["-c", 'cat /dev/zero >"$0/ballast"', path]).stderr.toString()).toContain("No space");
+  expect(spawnSync("sh", ["-c", 'cat /dev/zero >"$0/ballast"', path]).stderr.toString()).toContain(
+    "No space",
+  );
   return { client, toInstall };
 }
 
-const ADDRESS = { address: "10.0.0.1", announced: null };
-const NODE = { host: HOST, unit: "k3s" };
-const RUN: RunProgram = {
-  ...program([]),
+const RUN = programWith({
   phases: [
     {
       number: 1,
-      steps: [
-        {
-          ...step(HOST),
-          guarded: { files: [], activations: [], checks: [], timeoutSeconds: 1 },
-        },
-      ],
-      gate: { consecutive: 1, settleSeconds: 0, timeoutSeconds: 1 },
+      steps: [step(HOST, { guarded: GUARDED })],
+      gate: gate(1),
       expected: [],
-      turns: [{ servers: [NODE], members: [], restarts: [{ ...NODE, before: ADDRESS, after: ADDRESS }] }],
+      turns: [batch([stay(HOST)])],
     },
   ],
   boots: [{ host: HOST }],
-};
+});
 const QUESTIONS = [
   ["holds", "10.0.0.1"],
   ["connections", "10.0.0.1"],

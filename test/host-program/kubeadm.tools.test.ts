@@ -3,9 +3,6 @@ import { X509Certificate } from "node:crypto";
 import { once } from "node:events";
 import { readdirSync, readFileSync, rmSync } from "node:fs";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { EMPTY_PART } from "#model/index.js";
-import { instructionOf } from "#plan/steps/index.js";
-import { buildHost, ip } from "../builders/fleet-builder.js";
 import { STATE, StandInHost } from "./stand-in-host.js";
 
 const FLAGS = "var/lib/kubelet/kubeadm-flags.env";
@@ -386,85 +383,51 @@ describe("A kubeadm node that keeps its address", () => {
 });
 
 describe("A move by hand", () => {
-  const moveOf = (node: number) => ({ oldIp: ip(`10.0.0.${node}`), newIp: ip(`10.1.0.${node}`) });
-  const acts = {
-    kind: "owner-acts",
-    service: "kubelet",
-    isRestart: true,
-    announced: null,
-    expected: EMPTY_PART,
-  } as const;
-  const [own, stays] = [moveOf(3), { ...moveOf(3), newIp: ip("10.0.0.3") }];
-  const worker = [KUBECONFIG, FLAGS, "root/.kube/config"];
-  const server = [
-    ...worker,
-    API,
-    "etc/kubernetes/scheduler.conf",
-    "etc/kubernetes/manifests/kube-scheduler.yaml",
-  ];
-  const member = [...server, "etc/kubernetes/manifests/etcd.yaml"];
-  const text =
-    'KUBELET_KUBEADM_ARGS="--node-ip=10.0.0.3"\nhttps://10.0.0.1:6443 10.0.0.12 110.0.0.1\nNO_PROXY=10.0.0.1,10.1.0.1\n10.0.0.1.example.org\n- 10.1.0.1\n';
+  const [THERE, BACK] = [`by-hand r forward ${MOVE.forward[0]}`, `by-hand r revert ${MOVE.revert[0]}`];
+  const DONE = "0 done kubeadm-move";
+  const text = "server: https://10.0.0.1:6443\n- 10.1.0.1\n";
+  const paths = [KUBECONFIG, FLAGS, API];
+  const readAll = (host: StandInHost): readonly string[] => paths.map((path) => read(host, path));
 
-  it("renumbers a ConfigMap from standard input, and restores it", () => {
-    const host = openNode();
-    expect(host.run("renumber a/b 10.0.0.1 10.1.0.1", "a: 10.0.0.1\nb: 10.1.0.1\n")).toBe(
-      "0 a: 10.1.0.1\nb: 10.1.0.1",
-    );
-    expect(host.run("renumber a/b 10.1.0.1 10.0.0.1", "a: 10.1.0.1\nb: 10.1.0.1\n")).toBe(
-      "0 a: 10.0.0.1\nb: 10.1.0.1",
-    );
-    expect(host.run("renumber a/c 10.0.0.1 10.1.0.1", "other\n")).toBe("0 other");
+  it("leaves the same files as a record, and restores them, also if it is repeated", () => {
+    const [applied, manual] = [openNode({ [API]: text }), openNode({ [API]: text })];
+    const old = readAll(manual);
+    applied.bring(MOVE, "switch");
+    expect([manual.run(THERE), manual.run(THERE)]).toEqual([DONE, DONE]);
+    expect(readAll(manual)).toEqual(readAll(applied));
+    expect(readAll(manual)).not.toEqual(old);
+    expect([manual.run(BACK), manual.run(BACK)]).toEqual([DONE, DONE]);
+    expect(readAll(manual)).toEqual(old);
   });
 
   it("restores a line that was added between two attempts", () => {
     const host = openNode();
-    for (const text of ["a: 10.0.0.1", "a: 10.0.0.1\nb: 10.1.0.1"]) {
-      const moved = host.run("renumber a/b 10.0.0.1 10.1.0.1", text).slice("0 ".length);
-      expect(host.run("renumber a/b 10.1.0.1 10.0.0.1", moved)).toBe(`0 ${text}`);
+    for (const each of ["a: 10.0.0.1\n", "a: 10.0.0.1\nb: 10.1.0.1\n"]) {
+      host.write(KUBECONFIG, each);
+      expect([host.run(THERE), host.run(BACK)]).toEqual([DONE, DONE]);
+      expect(read(host, KUBECONFIG)).toBe(each);
     }
   });
 
-  it.each(["renumber", "renumber files 10.0.0.1", "renumber files a b"])("rejects `%s`", (words) => {
-    expect(openNode().run(words)).toMatch(/^64 /);
+  it("undoes nothing if it fails, and asks an API server at the one address that it listens on", () => {
+    const host = openNode({ [API]: "- --bind-address=10.0.0.3\n" });
+    host.standIn("kubectl", "echo down; exit 1");
+    expect(host.run(THERE)).toBe("4 why the API server is not ready at 10.1.0.3: down");
+    expect(read(host, KUBECONFIG)).toContain("10.1.0.1");
+    host.standIn("kubectl", "case $* in *https://10.1.0.3:6443*) ;; *) exit 1 ;; esac");
+    expect(host.run(THERE)).toBe(DONE);
   });
 
   it.each([
-    ["a worker", worker, { own, servers: [moveOf(1)] }, [{ nodeIp: own.newIp }, { nodeIp: own.oldIp }]],
-    [
-      "a server without etcd",
-      server,
-      { own, servers: [moveOf(1), own] },
-      [{ nodeIp: own.newIp }, { nodeIp: own.oldIp }],
-    ],
-    [
-      "an etcd member",
-      member,
-      { own, servers: [moveOf(1), own] },
-      [{ etcdPeer: own.newIp }, { etcdPeer: own.oldIp }],
-    ],
-    [
-      "a server that stays",
-      member,
-      { own: stays, servers: [moveOf(1)] },
-      [{ serversAt: "new" }, { serversAt: "old" }],
-    ],
-  ] as const)(
-    "leaves the same files as the host program on %s, and restores them",
-    (_, paths, moves, steps) => {
-      const files = Object.fromEntries(paths.map((path) => [path, text]));
-      const [applied, manual] = [openNode(files), openNode(files)];
-      applied.bring(moves.own === stays ? FOLLOW : MOVE, "switch");
-      const owners = { service: "kubelet", podNetworks: [], virtualAddresses: [], announced: null, moves };
-      const host = { ...buildHost("w1", {}, 0), owners };
-      const results = steps.map((step) => {
-        const words = instructionOf({ kind: "manual", host, operation: { ...acts, ...step } });
-        expect(manual.run(/renumber files[^`]*/.exec(words)?.[0] ?? "")).toMatch(/^0 renumbered /);
-        return paths.map((path) => read(manual, path));
-      });
-      expect(results).toEqual([paths.map((path) => read(applied, path)), Object.values(files)]);
-    },
-  );
+    ["by-hand", 64],
+    [`by-hand ../r forward kubeadm-move ${PAIRS}`, 64],
+    [`by-hand r sideways kubeadm-move ${PAIRS}`, 64],
+    ["by-hand r forward kubeadm-handover", 64],
+    ["by-hand r forward ../activation/ufw", 64],
+    ["by-hand r forward kubeadm-move a b", 3],
+  ])("rejects `%s`", (words, code) => {
+    expect(openNode().run(words)).toMatch(new RegExp(`^${code} why `));
+  });
 });
 
 describe("The MTU in the CNI's config", () => {

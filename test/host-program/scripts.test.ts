@@ -42,20 +42,23 @@ function findUndefined(text: string): readonly string[] {
   return [...reached].filter((name) => KNOWN.has(name) && !defined.has(name) && !["R", "ID"].includes(name));
 }
 
-describe.each(SCRIPTS.filter((path) => /^(?:requests|steps|activation\/node)\b/.test(path)))("The script %s", (path) => {
-  const text = scriptText(path);
+describe.each(SCRIPTS.filter((path) => /^(?:requests|steps|activation\/node)\b/.test(path)))(
+  "The script %s",
+  (path) => {
+    const text = scriptText(path);
 
-  it("names the file of each function and constant that it uses", () => {
-    expect(findUndefined(text)).toEqual([]);
-    expect(findUndefined(text.replace(/^say\(\).*/m, ""))).toEqual(["say"]);
-  });
+    it("names the file of each function and constant that it uses", () => {
+      expect(findUndefined(text)).toEqual([]);
+      expect(findUndefined(text.replace(/^say\(\).*/m, ""))).toEqual(["say"]);
+    });
 
-  it("gives no two functions the same name", () => {
-    const names = [...new Set(text.match(DEFINITION))].flatMap((body) => /^\w+(?=\()/.exec(body) ?? []);
-    expect(names.filter((name, index) => names.indexOf(name) !== index)).toEqual([]);
-  });
+    it("gives no two functions the same name", () => {
+      const names = [...new Set(text.match(DEFINITION))].flatMap((body) => /^\w+(?=\()/.exec(body) ?? []);
+      expect(names.filter((name, index) => names.indexOf(name) !== index)).toEqual([]);
+    });
 
-  it("fits into one argument of `sh -c`; see MAX_ARG_STRLEN in execve(2)", () => {
-    expect(Buffer.byteLength(text)).toBeLessThan(128 * 1024);
-  });
-});
+    it("fits into one argument of `sh -c`; see MAX_ARG_STRLEN in execve(2)", () => {
+      expect(Buffer.byteLength(text)).toBeLessThan(128 * 1024);
+    });
+  },
+);

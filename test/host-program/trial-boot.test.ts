@@ -7,7 +7,9 @@ import { ROOT } from "../repository/root.js";
 
 /** A script of host/, without the files that it names, that takes `boot` in the working directory for /boot. */
 const read = (path: string): string =>
-  readFileSync(join(ROOT, "host", path), "utf8").replaceAll(/^\. .*/gm, "").replaceAll(/(?<![\w}])\/boot\b/g, "boot");
+  readFileSync(join(ROOT, "host", path), "utf8")
+    .replaceAll(/^\. .*/gm, "")
+    .replaceAll(/(?<![\w}])\/boot\b/g, "boot");
 
 function run(script: string, files: Readonly<Record<string, string>>): string {
   const cwd = mkdtempSync(join(tmpdir(), "trial-boot-"));

@@ -125,6 +125,7 @@ export type {
 } from "./terms/run-program.js";
 export { hasGuardedSteps, listElectedOn, rulesOfRun } from "./terms/run-rules.js";
 export {
+  type CommandsByHand,
   type ManualTurn,
   NEW_SYSTEM,
   type RunbookPhase,

@@ -1,5 +1,11 @@
 import { resolve } from "node:path";
-import { HostClient, type HostProgram, type HostStatus, type RunProgram, withScriptsOfRun } from "#apply/engine/index.js";
+import {
+  HostClient,
+  type HostProgram,
+  type HostStatus,
+  type RunProgram,
+  withScriptsOfRun,
+} from "#apply/engine/index.js";
 import {
   collectSnapshot,
   describeDetour,

@@ -108,7 +108,7 @@ it("The node's unit is restarted under its own name, and no other unit of k3s co
   const at = (name: string): string => `/etc/systemd/system/${name}.service`;
   const files = ["k3s-node", "k3s-backup"].map((name) => ({ at: at(name), before: "", after: "" }));
   expect(findActivations({ os: "debian", unit: "k3s-node", files })).toMatchObject({
-    activations: [{ tool: "k3s", save: expect.stringContaining("for u in k3s-node ") }],
+    activations: [{ tool: "k3s", save: expect.stringContaining("save k3s-node ") }],
     unknownPaths: [at("k3s-backup")],
   });
 });

@@ -20,7 +20,7 @@ import {
 } from "./flannel-pod.js";
 import { findPodResize, podMtuSetBy } from "./pod-resize.js";
 import { describeEtcdStep, describeMove, describeUrls, dropInOf } from "./render-etcd.js";
-import { describeKubeadmStep, summarizeKubeadmStep } from "./render-kubeadm.js";
+import { summarizeKubeadmStep } from "./render-kubeadm.js";
 import { describeSettingsStep, summarizeSettings } from "./render-settings.js";
 
 /** What `apply` does to a node, and what it checks then; null for anything else. */
@@ -56,7 +56,11 @@ export function describeNodeStep(host: Host, operation: Operation, start?: NodeS
   if (start?.system === "whole" && operation.kind === "owner-acts" && operation.settings !== undefined)
     return describeSettingsStep(operation.settings, host.owners?.service ?? "k3s", "nixos-rebuild switch");
   if (program !== null) return instruct(operation, program, nodeViewsOf(host).length > 1);
-  return factsOfService(host.owners?.service).storesAddresses ? describeKubeadmStep(host, operation) : null;
+  // A runbook has the commands of kubeadm's move.
+  const isMove = host.owners?.moves !== undefined || host.owners?.settings?.kind === "endpoint";
+  return isMove && factsOfService(host.owners?.service).storesAddresses
+    ? summarizeKubeadmStep(host, operation)
+    : null;
 }
 
 const SEES_ALL = "every etcd member sees all others";

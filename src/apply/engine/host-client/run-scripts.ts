@@ -40,7 +40,9 @@ function listOfStep({ forward, revert, guarded, released }: HostStep): readonly 
   return [
     ...new Set([...forward, ...revert].map(([name]) => `steps/${name}.sh`)),
     // As `find_activation` of host/2-scripts.sh does.
-    ...saves.flatMap((save) => /sh "\$SAVED\/([^"]+)"/.exec(save)?.[1] ?? []).map((name) => `activation/${name}`),
+    ...saves
+      .flatMap((save) => /sh "\$SAVED\/([^"]+)"/.exec(save)?.[1] ?? [])
+      .map((name) => `activation/${name}`),
     ...(guarded === undefined ? [] : requests("track")),
     // Pre-flight may add `address-probe` to the step.
     ...(takesAddress ? [...requests("who-has"), "steps/address-probe.sh"] : []),
@@ -48,7 +50,12 @@ function listOfStep({ forward, revert, guarded, released }: HostStep): readonly 
   ];
 }
 
-function listNodes({ servers, restarts, restartsBack = [], flannelNodes = [] }: ClusterBatch): readonly HostId[] {
+function listNodes({
+  servers,
+  restarts,
+  restartsBack = [],
+  flannelNodes = [],
+}: ClusterBatch): readonly HostId[] {
   return [...[...servers, ...restarts, ...restartsBack].map(({ host }) => host), ...flannelNodes];
 }
 

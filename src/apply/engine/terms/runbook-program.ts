@@ -1,4 +1,4 @@
-import type { Host, HostId } from "#model/index.js";
+import type { CommandWords, Host, HostId } from "#model/index.js";
 import type { Action } from "#plan/steps/index.js";
 import type { HostStep, RunPhase, RunProgram } from "./run-program.js";
 
@@ -15,8 +15,17 @@ export interface RunbookRecord {
   readonly after?: Host | undefined;
 }
 
+/** The commands of `apply` for kubeadm, which the operator runs one by one and without a timer. */
+export interface CommandsByHand {
+  readonly kind: "by-hand";
+  readonly id: string;
+  readonly forward: readonly CommandWords[];
+  readonly revert: readonly CommandWords[];
+}
+
 /** Something that the host program does, or the operator. */
-export type RunbookTask = RunbookRecord | { readonly kind: "manual"; readonly action: Action };
+export type RunbookTask =
+  RunbookRecord | CommandsByHand | { readonly kind: "manual"; readonly action: Action };
 
 /** A step in which the operator acts, with the host's commands in between. */
 export interface ManualTurn {

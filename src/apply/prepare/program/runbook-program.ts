@@ -1,4 +1,5 @@
 import {
+  type CommandsByHand,
   type HostStep,
   type ManualTurn,
   NEW_SYSTEM,
@@ -117,7 +118,8 @@ function buildPhase(building: Building, index: number): Omit<RunbookPhase, "gate
     } else {
       const record = buildRecord(building, placed, id);
       if (hasWork(record.step)) records.push(record);
-      manual.set(step.host, { forward: [], rollback: listRollback(building, step, []) });
+      const forward = buildByHand(building, placed, id);
+      manual.set(step.host, { forward, rollback: listRollback(building, step, forward) });
     }
   }
   for (const step of buildFileSteps(ready, index, persist)) records.push({ kind: "record", id, step });
@@ -145,12 +147,17 @@ function hasWork({ forward, revert, persist, guarded }: HostStep): boolean {
 }
 
 function isManual(planned: Planned, step: RunStep, action: Action): boolean {
-  if (lacksCommand(action, step.change, planned.ready.plan.strategy)) return true;
+  return (
+    lacksCommand(action, step.change, planned.ready.plan.strategy) || isMoveByHand(planned, step, action)
+  );
+}
+
+function isMoveByHand(planned: Planned, step: RunStep, action: Action): boolean {
   if (action.kind !== "service" || isOnlyFlannel(action.operation)) return false;
   return isOfNode(action.operation) && movesByHand(planned, step);
 }
 
-/** `kubeadm-move` waits for the API server, which only `live` keeps reachable. */
+/** `kubeadm-move` fails unless the API server comes back, which only `live` ensures. Its timer would then undo the move. */
 function movesByHand({ ready, manualKubeadm }: Planned, { change }: RunStep): boolean {
   const { storesAddresses } = factsOfService(change.stages[0]?.owners?.service);
   return storesAddresses && (manualKubeadm === true || ready.plan.strategy !== "live");
@@ -161,18 +168,24 @@ function splitStep(building: Building, placed: PlacedStep): readonly RunbookTask
   const { step, index } = placed;
   const tasks: RunbookTask[] = [];
   let fromStage = step.fromStage;
+  const nextId = (): string => phaseRecord(building.runId, index + 1, tasks.length + 1);
+  const takeUpTo = (toStage: number): PlacedStep => {
+    const part = { ...step, ...buildRunStep({ host: step.host, fromStage, toStage }, step.change) };
+    fromStage = toStage;
+    return { ...placed, step: part };
+  };
   const recordUpTo = (toStage: number): void => {
     if (toStage <= fromStage) return;
-    const part = { ...step, ...buildRunStep({ host: step.host, fromStage, toStage }, step.change) };
-    const id = phaseRecord(building.runId, index + 1, tasks.length + 1);
-    const record = buildRecord(building, { ...placed, step: part }, id);
+    const part = takeUpTo(toStage);
+    tasks.push(...buildByHand(building, part, nextId()));
+    const record = buildRecord(building, part, nextId());
     if (hasWork(record.step)) tasks.push(record);
   };
   for (const [offset, action] of step.forward.entries()) {
     if (!isManual(building, step, action)) continue;
     recordUpTo(step.fromStage + offset);
-    tasks.push({ kind: "manual", action });
-    fromStage = step.fromStage + offset + 1;
+    const [commands] = buildByHand(building, takeUpTo(step.fromStage + offset + 1), nextId());
+    tasks.push(commands ?? { kind: "manual", action });
   }
   recordUpTo(step.toStage);
   return tasks;
@@ -180,7 +193,7 @@ function splitStep(building: Building, placed: PlacedStep): readonly RunbookTask
 
 /**
  * The plan's rollback is not always its step in reverse: a restart follows a new MTU in both directions. So the records, last first,
- * take the places of its groups of commands.
+ * take the places of its groups of commands. So do kubeadm's commands.
  */
 function listRollback(
   planned: Planned,
@@ -188,23 +201,43 @@ function listRollback(
   forward: readonly RunbookTask[],
 ): readonly RunbookTask[] {
   const records = forward.filter(({ kind }) => kind === "record");
+  const moves = forward.filter((task) =>
+    task.kind === "manual" ? isMoveByHand(planned, step, task.action) : task.kind === "by-hand",
+  );
   const lastCommand = step.rollback.findLast(({ kind }) => kind === "shell");
   const tasks: RunbookTask[] = [];
   for (const action of step.rollback) {
-    if (isManual(planned, step, action)) tasks.push({ kind: "manual", action });
+    const move = isMoveByHand(planned, step, action) ? moves.pop() : undefined;
+    if (move?.kind === "by-hand") tasks.push(move);
+    else if (isManual(planned, step, action)) tasks.push({ kind: "manual", action });
     else if (action === lastCommand) tasks.push(...records.splice(0).reverse());
     else if (action.kind === "shell" && tasks.at(-1)?.kind !== "record") tasks.push(...records.splice(-1));
   }
-  return [...tasks, ...records.reverse()];
+  return [...tasks, ...records.reverse(), ...moves.filter(({ kind }) => kind === "by-hand").reverse()];
+}
+
+/** The operator saves the snapshot, since no record would remove it. kube-vip is not handed over, since no timer would start it again. */
+const BY_HAND = ["etcd-hand-over", "etcd-urls", "kubeadm-certify", "kubeadm-move", "kubeadm-cluster"];
+
+/** With external etcd, the certificates come with a server's first step, which has no manual action. */
+function buildByHand(building: Building, placed: PlacedStep, id: string): readonly CommandsByHand[] {
+  if (!movesByHand(building, placed.step)) return [];
+  const built = buildWhole(building, placed);
+  const isByHand = ([name]: CommandWords): boolean => BY_HAND.includes(name);
+  const [forward, revert] = [built.forward.filter(isByHand), built.revert.filter(isByHand)];
+  return forward.length === 0 ? [] : [{ kind: "by-hand", id, forward, revert }];
+}
+
+function buildWhole({ ready }: Building, placed: PlacedStep): HostStep {
+  return need(
+    buildHostStep(ready, { ...placed, step: { ...placed.step, isManual: false, lacksRollback: false } }),
+  );
 }
 
 function buildRecord(building: Building, placed: PlacedStep, id: string): RunbookRecord {
   const { ready } = building;
   const { step, index } = placed;
-  const built = need(
-    buildHostStep(ready, { ...placed, step: { ...step, isManual: false, lacksRollback: false } }),
-  );
-  // A server's first step also gets the certificates, which are then among the manual actions.
+  const built = buildWhole(building, placed);
   const isKept = ([name]: CommandWords): boolean =>
     !(/^(?:kubeadm|etcd)-/.test(name) && movesByHand(building, step));
   const forward = built.forward.filter(isKept);

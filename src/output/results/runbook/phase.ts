@@ -4,6 +4,7 @@ import { isDuringTurn, isOfNode, renderQuorumPhase } from "#plan/steps/index.js"
 import { placedInstruction } from "../manual-steps.js";
 import { expectations } from "../plan-phases.js";
 import type { PhaseView } from "../plan-view.js";
+import { runByHand } from "./by-hand.js";
 import { checkClusters, checkConnections, disconnectApiClients, finishMoves } from "./cluster.js";
 import { listManualFiles } from "./files.js";
 import { introduceEarlySteps, testNames } from "./guarded.js";
@@ -126,6 +127,7 @@ function renderTurn(
       const note = step.hasLastRestart && operation !== null && isOfNode(operation) ? OWN_FILES : "";
       return checkbox(`${placedInstruction(step, task.action)}${note}`);
     }
+    if (task.kind === "by-hand") return runByHand(page, step.host, task, direction);
     if (direction === "rollback") return revertRecords(page, [task], { phase });
     // No timer may take away an address that the operator has restarted a service with. The new login is the test.
     return [...applyRecords(page, [task], { phase }), ...confirmRecords(page, [task])];

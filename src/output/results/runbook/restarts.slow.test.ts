@@ -128,13 +128,32 @@ describe("A runbook in which nodes move", () => {
     expect(parts.find((part) => part.includes("Copy `a1.network`"))).toMatch(/^ Step 8/);
   });
 
-  it("has kubeadm's steps by hand on request, each while no timer runs", async () => {
-    const { there, back } = await write(withKubeadm(SUBNET), "live", "--manual-kubeadm");
+  it.each([
+    ["live", ["--manual-kubeadm"]],
+    ["rolling-stop", []],
+  ])("has kubeadm's commands by hand under %s %j, each while no timer runs", async (strategy, options) => {
+    const { there, back } = await write(withKubeadm(SUBNET), strategy, ...options);
     expect(there).not.toMatch(/^kubeadm-|^etcd-|movable/m);
-    expect(there).toMatch(/kubeadm init phase certs.*renumber files 10.10.0.4 10.20.0.4/s);
-    expect(back).toMatch(/renumber files 10.20.0.1 10.10.0.1.*old certificates/s);
-    const order = there.match(/(?<=pointsman-host )(?:arm|confirm|renumber)/g)?.join(" ");
-    expect(order).not.toContain("arm renumber");
+    expect(there).toMatch(/forward kubeadm-certify 10.20.0.1.*forward kubeadm-move 10.10.0.4 10.20.0.4/s);
+    expect(back).toMatch(/revert kubeadm-move 10.20.0.1 10.10.0.1.*revert kubeadm-certify'/s);
+    const order = there.match(/(?<=pointsman-host )(?:arm|confirm|by-hand)/g)?.join(" ");
+    expect(order).not.toContain("arm by-hand");
+    const namesIn = (half: string) => listByHand(half).map(({ host, id, name }) => `${host} ${id} ${name}`);
+    expect(namesIn(back).sort()).toEqual(namesIn(there).sort());
     expect(back.match(/-p\d+-r\d+'/g)?.length).toBeGreaterThan(0);
   });
+
+  it("has the same commands by hand as under the timer", async () => {
+    const timed = await write(withKubeadm(SUBNET), "live");
+    const { there, back } = await write(withKubeadm(SUBNET), "live", "--manual-kubeadm");
+    const staged = timed.there.match(/^(?:kubeadm|etcd)-(?!snapshot)[^#\n]*/gm) ?? [];
+    const byHand = listByHand(there + back).map(({ command }) => command);
+    expect(byHand.length).toBeGreaterThan(20);
+    expect(byHand.sort()).toEqual(staged.map((line) => line.trim()).sort());
+  });
 });
+
+function listByHand(text: string) {
+  const calls = text.matchAll(/(\S+) 'sh \S+ by-hand (\S+) \w+ (([\w-]+)[^']*)'/g);
+  return [...calls].map(([, host, id, command, name]) => ({ host, id, command, name }));
+}

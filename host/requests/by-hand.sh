@@ -1,0 +1,26 @@
+# shellcheck shell=dash
+# by-hand NAME forward|revert COMMAND...: runs a staged command of kubeadm's move at once, for a runbook with manual steps. No timer runs,
+# and nothing is undone if it fails. It may be repeated. `revert` finds the notes of `forward` by NAME, and removes them once it succeeds.
+. 0-start.sh
+. 2-scripts.sh
+. 6-node.sh
+
+by_hand() {
+  local way="${2:-}"
+  case ${1:-} in '' | -* | *[!A-Za-z0-9-]*) usage "expected letters, digits and \`-\` as the name, found \`${1:-}\`" ;; esac
+  case $way in forward) state=switching ;; revert) state=reverting ;; *) usage "expected forward or revert, found \`$way\`" ;; esac
+  case ${3:-} in
+    etcd-hand-over) state=switching ;; # a rollback would skip it, because it has no notes of the move
+    etcd-urls | kubeadm-certify | kubeadm-move | kubeadm-cluster) ;;
+    *) usage "expected a command of kubeadm's move, found \`${3:-}\`" ;;
+  esac
+  ID=$1 R=$S/staged/by-hand.$1.$3
+  shift 2
+  mkdir -p "$R" 2>/dev/null || refuse "the state directory \`$S\` cannot be written"
+  out=$(call_step check_step "$@") || refuse "$out"
+  out=$(call_step run_step "$@" 2>&1) || fail "$out"
+  if [ "$way" = revert ]; then rm -rf "$R"; fi
+  say "done $1"
+}
+
+shift && by_hand "$@"
