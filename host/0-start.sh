@@ -68,6 +68,7 @@ reason() { say "reason $(plain "$*")"; }
 fail() { say "why $(plain "$*")"; exit 4; }
 usage() { say "why $(plain "$*")"; exit 64; }
 pause() { sleep 0.1 2>/dev/null || sleep 1; } # not every busybox sleeps for less than a second
+part() { printf '\001%s\n' "$*"; } # a heading for awk, or for the controller
 empty() { printf '' >"$1"; }
 remove() { # like `rm -f`, but starts no process if there is nothing to remove
   local path

@@ -144,7 +144,6 @@ END {
   }
   if (last_line) print last_line
 }'
-part() { printf '\001%s\n' "$*"; }
 show() { while IFS= read -r row; do say "$row"; done <"$1"; }
 addresses() { # of link $1, in their order: primary|secondary ADDRESS and the words that add it again
   { part touched && say "$1" && part addresses && ip -o -4 addr show dev "$1"; part end; } 2>/dev/null | awk -v ranked=1 "$FACTS"

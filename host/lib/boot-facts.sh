@@ -1,7 +1,6 @@
 # shellcheck shell=dash
 # What must be the same after a trial boot.
 . 0-start.sh
-. 3-facts.sh
 . 6-guarded-state.sh
 
 # Prints each NIC's place on its bus, which stays when its name changes, and its name.

@@ -5,6 +5,7 @@
 . 1-locks.sh
 . 2-records.sh
 . 6-boot.sh
+. 6-comments.sh
 . 6-restore.sh
 . 7-retry.sh
 . 8-trial-boot.sh

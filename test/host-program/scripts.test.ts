@@ -7,10 +7,11 @@ const DEFINITION =
   /^(\w+)\(\) [{(](?: #.*)?\n[\s\S]*?^[})].*$|^(\w+)\(\) .*$|^([A-Z][A-Z_0-9]*)=(?:'[^']*'|.*)/gm;
 /** A word in the place of a command, a function that another one is to call, or a constant. */
 const USE =
-  /(?:^|[;&|({!]|\b(?:if|then|elif|else|do|while|until)|\b(?:patiently|each_line|each_fact) (?:\$\(\(.*?\)\)|"[^"]*"|\S+)|\bfilter_file \S+|\beach_(?:item|file)|\w\))[ ]*(?<![$]\{)(?=([a-z]\w*)(?: (?![<=])|[;)]|$))|\$\{?([A-Z]\w*)/gm;
+  /(?:^|[;&|({!]|\b(?:if|then|elif|else|do|while|until)|\b(?:patiently|each_line|each_fact) (?:\$\(\(.*?\)\)|"[^"]*"|\S+)|\bfilter_file \S+|\beach_(?:item|file)|[\w*-]\))[ ]*(?<![$]\{)(?=([a-z]\w*)(?: (?![<=])|[;)]|$))|\$\{?([A-Z]\w*)/gm;
 
+/** Nor is the pattern of a later branch of `case` a command. */
 function withoutProse(text: string): string {
-  return text.replace(/(?:^|\s)#(?: .*)?$/gm, "");
+  return text.replace(/(?:^|\s)#(?: .*)?$/gm, "").replace(/(?<=;;\s+)\w+(?=\) )/g, "*");
 }
 
 function definitionsOf(text: string): ReadonlyMap<string, string> {
