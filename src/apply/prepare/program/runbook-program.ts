@@ -168,6 +168,7 @@ function splitStep(building: Building, placed: PlacedStep): readonly RunbookTask
   const { step, index } = placed;
   const tasks: RunbookTask[] = [];
   let fromStage = step.fromStage;
+  const movesBack = step.rollback.filter((action) => isMoveByHand(building, step, action));
   const nextId = (): string => phaseRecord(building.runId, index + 1, tasks.length + 1);
   const takeUpTo = (toStage: number): PlacedStep => {
     const part = { ...step, ...buildRunStep({ host: step.host, fromStage, toStage }, step.change) };
@@ -184,7 +185,10 @@ function splitStep(building: Building, placed: PlacedStep): readonly RunbookTask
   for (const [offset, action] of step.forward.entries()) {
     if (!isManual(building, step, action)) continue;
     recordUpTo(step.fromStage + offset);
-    const [commands] = buildByHand(building, takeUpTo(step.fromStage + offset + 1), nextId());
+    const part = takeUpTo(step.fromStage + offset + 1);
+    // A restart alone has no rollback once the old address is gone, so it takes that of the whole step.
+    const rollback = isMoveByHand(building, step, action) ? movesBack.splice(-1) : [];
+    const [commands] = buildByHand(building, { ...part, step: { ...part.step, rollback } }, nextId());
     tasks.push(commands ?? { kind: "manual", action });
   }
   recordUpTo(step.toStage);
