@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync, truncateSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
@@ -128,6 +128,7 @@ describe("pointsman diagnose, of a snapshot", () => {
     writeFleet();
     const words = ["diagnose", ...SOURCE, "--fix-out", "my fix.json"];
     expect((await runHere(folder, words)).stdout).toMatch(/ pointsman apply 'my fix.json'\n$/);
+    expect(statSync(join(folder, "my fix.json")).mode & 0o777).toBe(0o600);
     expect(await runHere(folder, ["prove", "my fix.json", "--fleet", "pointsman.yaml"])).toMatchObject({
       code: 0,
     });

@@ -123,7 +123,9 @@ async function ofFleet(options: DiagnoseOptions, context: CommandContext): Promi
   const diagnosis = await saveFix(result, options, context);
   // Once the fault is fixed, it is too late to ask for this with `--json`.
   if (snapshot === undefined)
-    await writeOutputFile(join(result.source.directory, DIAGNOSIS_FILE), [renderJson(diagnosis)]);
+    await writeOutputFile(join(result.source.directory, DIAGNOSIS_FILE), [renderJson(diagnosis)], {
+      isPrivate: true,
+    });
   return diagnosis;
 }
 

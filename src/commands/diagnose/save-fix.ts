@@ -48,7 +48,7 @@ export async function saveFix(
   if (source.kind !== "live") return skip("A plan needs a fleet file. Pass `--fleet FILE`.");
   const plan = await planFix(found, source, file);
   if (!plan.ok) return skip(plan.error);
-  await writeOutputFile(file, [renderPlanFile(plan.value)]);
+  await writeOutputFile(file, [renderPlanFile(plan.value)], { isPrivate: true });
   note(findLastingDrift(found, source, plan.value).map(warnOfDrift).join(""));
   const { result, fix } = plan.value;
   const command = shellCommand([

@@ -69,7 +69,9 @@ async function runVerify(options: VerifyOptions, context: CommandContext): Promi
     await verify({ source: readSource(options, context), reach, hosts, hasPorts: options.tcp }),
   );
   if (keptIn !== null)
-    await writeOutputFile(join(keptIn, MEASURED_FILE), renderMeasurement(result.measurement));
+    await writeOutputFile(join(keptIn, MEASURED_FILE), renderMeasurement(result.measurement), {
+      isPrivate: true,
+    });
   context.exitWith(exitCodeOfVerify(result));
   await print(result);
   seeEntries(topicsOfProbes(joinFamilies(result)), options, context);

@@ -29,6 +29,6 @@ export async function keepMeasurement(
   const source = { kind: "live", directory, fleet: files } as const;
   const result = orFail(await verify({ source, reach, hosts: null, hasPorts: true }));
   const path = join(directory, MEASURED_FILE);
-  await writeOutputFile(path, renderMeasurement(result.measurement));
+  await writeOutputFile(path, renderMeasurement(result.measurement), { isPrivate: true });
   context.note(`Saved the measurement to \`${path}\`. ${renderVerifyVerdict(result)}\n`);
 }
