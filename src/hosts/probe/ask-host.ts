@@ -15,6 +15,9 @@ import type { SessionOf } from "./session.js";
 /** The default timeout for opening a session. */
 const OPENING_MS = 15_000;
 
+/** A session runs one command at a time, and a command's timeout starts with its turn. This is the longest wait for that turn. */
+const QUEUE_MS = 120_000;
+
 /** What a fixed script printed on a host. */
 export interface ScriptAnswer {
   readonly code: number;
@@ -54,8 +57,8 @@ export async function askHost(
     }
     if (!opened.ok) return err(withoutSession(opened.error));
     // Transports enforce their own timeout; this guards against one that does not.
-    const answer = await within(timeoutMs + OPENING_MS, opened.value.run(command));
-    if (answer === TOO_LATE) return err(whyNoAnswer({ kind: "timed-out", afterMs: timeoutMs + OPENING_MS }));
+    const answer = await within(timeoutMs + QUEUE_MS, opened.value.run(command));
+    if (answer === TOO_LATE) return err(whyNoAnswer({ kind: "timed-out", afterMs: timeoutMs + QUEUE_MS }));
     return answer.kind === "ended"
       ? ok({ code: answer.code, stdout: answer.stdout })
       : err(whyNoAnswer(answer));
