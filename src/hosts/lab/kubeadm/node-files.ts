@@ -14,7 +14,6 @@ export function nodeFiles(cluster: LabCluster, node: LabNode): readonly LabFile[
   const ofIpv6 = cluster.podCidr.includes(":") ? "net.ipv6.conf.all.forwarding = 1\n" : "";
   return [
     programFile(NODE_INIT, standinText("kubeadm/init")),
-    programFile("/usr/local/bin/crictl", standinText("kubeadm/crictl")),
     plainFile("/etc/sysctl.d/10-kubernetes.conf", `net.ipv4.ip_forward = 1\n${ofIpv6}`),
     plainFile("/etc/containerd/config.toml", CONTAINERD),
     plainFile("/etc/kubernetes/manifests/.kubelet-keep", ""),
