@@ -400,6 +400,12 @@ describe("A move by hand", () => {
     expect(readAll(manual)).toEqual(old);
   });
 
+  it("does not call work undone that it never did", () => {
+    const host = openNode({ [KUBECONFIG]: "server: https://10.1.0.1:6443\n" });
+    expect(host.run(BACK)).toMatch(/^4 why `kubeadm-move` never finished here/);
+    expect(host.run(BACK)).toBe(DONE);
+  });
+
   it("restores a line that was added between two attempts", () => {
     const host = openNode();
     for (const each of ["a: 10.0.0.1\n", "a: 10.0.0.1\nb: 10.1.0.1\n"]) {

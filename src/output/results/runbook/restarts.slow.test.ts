@@ -138,6 +138,8 @@ describe("A runbook in which nodes move", () => {
     expect(back).toMatch(/revert kubeadm-move 10.20.0.1 10.10.0.1.*revert kubeadm-certify'/s);
     const order = there.match(/(?<=pointsman-host )(?:arm|confirm|by-hand)/g)?.join(" ");
     expect(order).not.toContain("arm by-hand");
+    expect(/until\s+most\s+servers\s+have\s+moved/.test(there)).toBe(strategy !== "live");
+    expect(back).toMatch(/outside\s+kubeadm's\s+default\s+paths/);
     const namesIn = (half: string) => listByHand(half).map(({ host, id, name }) => `${host} ${id} ${name}`);
     expect(namesIn(back).sort()).toEqual(namesIn(there).sort());
     expect(back.match(/-p\d+-r\d+'/g)?.length).toBeGreaterThan(0);
