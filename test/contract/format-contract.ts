@@ -123,6 +123,6 @@ function testFacts(name: ConfigFormat, { reader, editor }: FormatSamples): void 
 
   if (isListed)
     it("is in the manual of the fleet file", () => {
-      expect(readFileSync("docs/formats/fleet.md", "utf8")).toContain(`\`configuration[].${name}\``);
+      expect(readFileSync("docs/fleet.md", "utf8")).toContain(`\`configuration[].${name}\``);
     });
 }

@@ -16,13 +16,13 @@ export interface ReferencePage {
 }
 
 export const CHANGE_PAGE: ReferencePage = {
-  page: "docs/reference/change-file.md",
+  page: "docs/change-file.md",
   schema: changeSchema,
   main: ["changes", "[]"],
 };
 
 export const FLEET_PAGE: ReferencePage = {
-  page: "docs/formats/fleet.md",
+  page: "docs/fleet.md",
   schema: fleetSchema,
   main: ["hosts", "*"],
 };
