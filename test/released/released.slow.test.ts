@@ -39,7 +39,7 @@ const DROPPED_KEYS: ReadonlyMap<string, string> = new Map([[".ipv6", "no longer 
 
 /** The same for options. */
 const DROPPED_OPTIONS: ReadonlyMap<string, string> = new Map([
-  ["--override-check", "`--override-check` and the"],
+  ["--override-check", "`--override-check`, which is gone"],
 ]);
 
 /**
