@@ -6,7 +6,7 @@ import { runProgram } from "../builders/run-program.js";
 import { writeFiles } from "../cli/snapshot-files.js";
 import { ROOT } from "../repository/root.js";
 
-const [, SECTION = ""] = readFileSync(join(ROOT, "docs/generated-files.md"), "utf8").split(
+const [, SECTION = ""] = readFileSync(join(ROOT, "docs/plan.md"), "utf8").split(
   "## Plan between two renderings of Ansible",
 );
 const block = (language: string): string => SECTION.split(`\`\`\`${language}\n`)[1]?.split("```")[0] ?? "";
