@@ -5,7 +5,7 @@ import { SOFTWARE } from "#model/software/index.js";
 import { ROOT } from "./root.js";
 
 it("The manual gives the overhead that each mode of Calico, Canal and Cilium has in its record", () => {
-  const page = readFileSync(join(ROOT, "docs/reference/pod-networks.md"), "utf8");
+  const page = readFileSync(join(ROOT, "docs/cluster.md"), "utf8");
   const rows = [...page.matchAll(/^\| (\w+), (\w+)[^|]*\|[^|]*\| (\d+) \|$/gm)];
   const recorded = rows.map(([, software, mode]) => {
     const modes = SOFTWARE.find(({ name }) => name === software)?.podNetwork?.modes;

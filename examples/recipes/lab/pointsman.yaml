@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../schemas/pointsman.schema.json
-# The network of docs/everyday.md: that of the tutorial, with a spare NIC in each node and a router that forwards IPv6.
+# The network of docs/recipes.md: that of the tutorial, with a spare NIC in each node and a router that forwards IPv6.
 version: 1
 name: practice
 operator: operator
