@@ -8,7 +8,5 @@ function listVariables(paths: readonly string[]): readonly string[] {
 
 it("The manual lists exactly the POINTSMAN_ variables that the program and its scripts name", () => {
   const scripts = filesBelow("host").filter((path) => path.endsWith(".sh"));
-  expect(listVariables(["docs/reference/environment.md"])).toEqual(
-    listVariables([...shippedFiles(), ...scripts]),
-  );
+  expect(listVariables(["docs/scripting.md"])).toEqual(listVariables([...shippedFiles(), ...scripts]));
 });

@@ -3,9 +3,9 @@ import { describe, expect, it } from "vitest";
 import { parse, stringify } from "yaml";
 import { runHere } from "../cli/in-process.js";
 import { folderOf } from "../rule-files/fleets.js";
-import { fences, pages, readPage } from "./markdown.js";
+import { sections } from "./markdown.js";
 
-/** How a page's example is tried on the host `n1`. */
+/** How a section's example is tried on the host `n1`. */
 interface Trial {
   /** The arguments of `trace` for a flow that must be delivered. */
   readonly flow: string;
@@ -31,18 +31,18 @@ const TRIALS: Readonly<Record<string, Trial>> = {
   k3s: { flow: "pod@n1 n1", needsAddress: true, clusters: { home: { servers: ["n1"] } } },
   "other-files": { ...ROUTED, needsAddress: true },
 };
-/** docs-fleets.test.ts and docs-changes.test.ts read their examples. */
-const OWN_FORMATS = ["fleet", "saved-files"];
+const SECTIONS = sections("docs/formats.md");
+/** These describe no format of a host. docs-changes.test.ts reads the example of the first. */
+const OTHER_SECTIONS = ["saved-files", "activation"];
 const ADDRESS = "auto eth0\niface eth0 inet static\n  address 10.0.0.11/24\n  gateway 10.0.0.1\n";
 
-describe("The pages of the config formats", () => {
+describe("The sections on the config formats", () => {
   it("each have an example that a test reads", () => {
-    const names = pages().flatMap((page) => /^docs\/formats\/(.*)\.md$/.exec(page)?.[1] ?? []);
-    expect(names.toSorted()).toEqual([...Object.keys(TRIALS), ...OWN_FORMATS].toSorted());
+    expect([...SECTIONS.keys()].toSorted()).toEqual([...Object.keys(TRIALS), ...OTHER_SECTIONS].toSorted());
   });
 
   it.each(Object.entries(TRIALS))("show a file that is read in full and works: %s", async (name, trial) => {
-    const folder = folderOf(filesOf(`docs/formats/${name}.md`, trial));
+    const folder = folderOf(filesOf(SECTIONS.get(name) ?? "", trial));
     const checked = await runHere(folder, ["check", "--no-nix", "--verbose"]);
     expect(checked.stdout + checked.stderr).toMatch(/^\d hosts: (?:no findings|0 errors)/);
     expect(checked.stdout).not.toMatch(/Incomplete|unreadable-input/);
@@ -51,9 +51,9 @@ describe("The pages of the config formats", () => {
   });
 });
 
-/** A fleet in which `n1` has the page's first example, at the path and with the entry that the page names. */
-function filesOf(page: string, { needsAddress, link = "eth0", clusters }: Trial): Record<string, string> {
-  const lead = /For example, (?:`(\w+: (\S+))` reads this|this is) (?:file|`(\S+)`):/.exec(readPage(page));
+/** A fleet in which `n1` has the section's first example, at the path and with the entry that the section names. */
+function filesOf(section: string, { needsAddress, link = "eth0", clusters }: Trial): Record<string, string> {
+  const lead = /For example, (?:`(\w+: (\S+))` reads this|this is) (?:file|`(\S+)`):/.exec(section);
   const [, entry, listed = "", file = ""] = lead ?? [];
   const configuration = [
     ...(needsAddress ? [{ ifupdown: "n1/etc/network/interfaces" }] : []),
@@ -74,6 +74,6 @@ function filesOf(page: string, { needsAddress, link = "eth0", clusters }: Trial)
     "pointsman.yaml": stringify({ version: 1, name: "site", hosts, segments: { lan: { ports } }, clusters }),
     ...(needsAddress && { "n1/etc/network/interfaces": ADDRESS }),
     ...(hasClient && { "nas/interfaces": "auto eth0\niface eth0 inet dhcp\n" }),
-    [join(listed, file)]: `${fences(page)[0]?.lines.join("\n")}\n`,
+    [join(listed, file)]: /^```\w+\n(.*?)^```/ms.exec(section)?.[1] ?? "",
   };
 }

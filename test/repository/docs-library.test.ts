@@ -2,10 +2,11 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import * as library from "#commands/index.js";
+import { sections } from "./markdown.js";
 import { ROOT } from "./root.js";
 
 const read = (path: string): string => readFileSync(join(ROOT, path), "utf8");
-const named = namedExports(read("docs/library.md"));
+const named = namedExports(sections("docs/scripting.md").get("library") ?? "");
 
 it("The library exports exactly the functions that its page names", () => {
   expect(Object.keys(library).sort()).toEqual(named.functions);

@@ -28,6 +28,12 @@ export function readPage(page: string): string {
   }
 }
 
+/** The sections of a page that have a heading of the second level, by their anchors. */
+export function sections(page: string): ReadonlyMap<string, string> {
+  const [, ...parts] = readPage(page).split(/^## /m);
+  return new Map(parts.map((part) => [anchorOf(part.slice(0, part.indexOf("\n"))), part]));
+}
+
 /** The fenced blocks of a page; CommonMark, 4.5. */
 export function fences(page: string): readonly Fence[] {
   const found: Fence[] = [];
