@@ -1,6 +1,6 @@
 /**
  * One directory per command, with its function and its `command.ts`. This file is the public API of the package: exactly what
- * `docs/library.md` names.
+ * `docs/scripting.md#library` names.
  *
  * For: the top-level logic of each command, from its input files to its result.
  * Not for: the building blocks of commands, such as deciding what a packet does.

@@ -1,4 +1,4 @@
-/** How much of one host is read; docs/reference/limits.md. */
+/** How much of one host is read; docs/limits.md#size-of-the-input. */
 export interface HostLimits {
   /** Virtual links, and as many others. */
   readonly links: number;

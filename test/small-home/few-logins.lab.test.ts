@@ -32,7 +32,7 @@ changes:
 
 const REFUSED = "iptables-nft -nvxL refused | awk '/REJECT/ { print $1 }'";
 
-/** The user of n2 may run the host program and nothing else, as `docs/apply.md` says it. */
+/** The user of n2 may run the host program and nothing else, as `docs/install.md#hosts-with-sudo` says it. */
 async function letUserRunProgram(): Promise<void> {
   const [rule, program] = [
     await home.run("init", "--sudoers", "ops"),

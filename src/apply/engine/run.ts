@@ -9,7 +9,7 @@ import type { RunProgram } from "./terms/run-program.js";
 import { messages } from "./wording/messages.js";
 
 /**
- * Runs a program as docs/reference/runs.md describes: every changed host ends in the desired state or as it was. Resolves with the
+ * Runs a program as docs/apply.md describes: every changed host ends in the desired state or as it was. Resolves with the
  * outcome, even if the operator leaves; rejects only for bugs. The journal must be empty: a run that has started is resumed instead.
  *
  * One window cannot be closed unless the hosts talk to each other (two generals). If the controller dies for good between the decision

@@ -12,7 +12,7 @@ export const ANTREA = {
     sets: ["ANTREA-"],
   },
   podNetwork: {
-    // The defaults in docs/network-requirements.md.
+    // The defaults in Antrea's network-requirements.md.
     modes: [
       {
         name: "Geneve",

@@ -137,7 +137,7 @@ function smallestCover(addresses: readonly Ip[]): Prefix {
   return prefix(first, length);
 }
 
-/** The `invariants` key with one line per invariant, as in docs/formats/fleet.md. */
+/** The `invariants` key with one line per invariant, as in docs/fleet.md#invariants. */
 function asLines(invariants: readonly Invariant[]): string {
   const lines = invariants.map(({ from, to, expect, why }) => {
     const flow = {

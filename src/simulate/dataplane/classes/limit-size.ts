@@ -1,7 +1,7 @@
 import { failure, InputError } from "#model/index.js";
 import { withCommas } from "#model/text/index.js";
 
-/** Each needs nearly all of the 4 GiB that Node.js allows by default. docs/reference/limits.md states these numbers. */
+/** Each needs nearly all of the 4 GiB that Node.js allows by default. docs/limits.md states these numbers. */
 const LIMITS = { flows: 600_000, hops: 12_000_000 } as const;
 
 /**

@@ -33,7 +33,7 @@ export interface FlowOutcome {
   readonly to?: Ip;
 }
 
-/** The verdict of one flow in one state of the fleet: everything that the kernel may decide; its public form is docs/matrix.md. */
+/** The verdict of one flow in one state of the fleet: everything that the kernel may decide. `matrix --json` has its public form. */
 export interface FlowResult {
   readonly from: HostId;
   readonly to: string;
