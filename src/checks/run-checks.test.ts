@@ -106,3 +106,14 @@ describe("The matrix of all pairs", () => {
     expect(fromNode.map((flow) => flow.verdict)).toEqual(Array(8).fill("delivered"));
   });
 });
+
+describe("The rules", () => {
+  it("have unique kebab-case names, and explanations in full sentences", () => {
+    expect(new Set(RULES.map((rule) => rule.name)).size).toBe(RULES.length);
+    for (const { name, title, explanation } of RULES) {
+      expect(name).toMatch(/^[a-z]+(?:-[a-z\d]+)*$/);
+      expect(title).toMatch(/^\S.*[^.]$/);
+      expect(explanation).toMatch(/^.{80,}\.$/);
+    }
+  });
+});

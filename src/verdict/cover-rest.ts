@@ -97,7 +97,11 @@ function isAskedFor({ request, isWorkRequested, editsRules, outcome }: SearchedC
   return request.guarded === true || isWorkRequested || (editsRules && hasFile(outcome));
 }
 
-/** The changed files that no reader reads, or else a change to what a cluster announces; null if there is neither. */
+/**
+ * The changed files that no reader reads, or else a change to what a cluster announces; null if there is neither.
+ *
+ * @objection `virtual-addresses`: A load balancer or a virtual IP changes. Pass `--guarded`.
+ */
 function nameUnmodelled(loose: GuardedChange["loose"], ends: OpenedChange): UnknownOutcome | null {
   const unread = new Set(
     [...loose.values()].flat().flatMap((file) => (onlyResolvesNames(file) ? [] : file.path)),

@@ -34,7 +34,7 @@ import {
 } from "#plan/review/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { listWaived, raise, UNOPPOSED } from "./objection.js";
-import { TO_RULES } from "./objections.js";
+import { TO_RULES } from "./objections-to-rest.js";
 import { hasFile, placeEnds } from "./request.js";
 import { searchChange } from "./search-change.js";
 import type { SearchedChange } from "./stages.js";
@@ -156,7 +156,11 @@ function holdMoreHosts(whole: SearchedChange, suspects: readonly HostId[]): Resu
   return err({ kind: "unguardable", obstacle: { message, hint: "Change cables and devices separately." } });
 }
 
-/** The proved part does harm only because the held hosts change after it. If they merely end a lease, that step can go first. */
+/**
+ * The proved part does harm only because the held hosts change after it. If they merely end a lease, that step can go first.
+ *
+ * @objection `two-runs`: A host must leave DHCP before the rest can change. Apply that first.
+ */
 function blameOrder(refused: RefusedOutcome, held: readonly HostId[], ends: SearchedChange): RefusedOutcome {
   const countLeases = ({ configurations }: SearchedChange["before"], host: HostId): number =>
     configurations.get(host)?.dynamicLinks.filter(({ protocol }) => protocol === "dhcp").length ?? 0;

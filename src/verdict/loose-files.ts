@@ -23,7 +23,12 @@ interface LooseFiles extends Pick<Objected, "objections"> {
 export const UNMODELLED_FILE = "unmodelled-file";
 
 const TO_FILES: readonly ObjectionRow<Record<"known" | "others", readonly string[]>>[] = [
+  /**
+   * @objection `unmodelled-file:FILE`: A file changes that is not modelled, but that a known tool loads. Pass
+   * `--guarded`.
+   */
   { name: UNMODELLED_FILE, leadsTo: "guardable", find: ({ known }) => known.map(doubtFile) },
+  /** @accept `unmodelled-file:FILE`: A file changes that no known tool loads. The plan then leaves it out. */
   { name: UNMODELLED_FILE, leadsTo: "guardable", isCheck: true, find: ({ others }) => others.map(doubtFile) },
 ];
 

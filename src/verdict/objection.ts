@@ -147,7 +147,11 @@ export function isRefusal({ leadsTo }: Objection): boolean {
   return leadsTo === "refused";
 }
 
-/** The objections that the outcome of a search stands for. None if a table has raised it. */
+/**
+ * The objections that the outcome of a search stands for. None if a table has raised it.
+ *
+ * @objection `no-proof`: The change cannot be proved. Read why, or [guard it](plan.md#guarded).
+ */
 export function listOwnObjections({ outcome, objections }: Objected): readonly Objection[] {
   if (outcome.kind === "impossible" || outcome.kind === "gave-up") {
     const { name, leadsTo, why } = NO_ORDER[outcome.kind];
@@ -159,6 +163,10 @@ export function listOwnObjections({ outcome, objections }: Objected): readonly O
   return split({ name, leadsTo }, outcome).map(({ objection }) => objection);
 }
 
+/**
+ * @objection `no-safe-order`: Every order breaks traffic. [Split the change](troubleshooting.md#no-order-is-safe).
+ * @objection `search-limit`: The search [gave up](troubleshooting.md#the-search-gave-up). A safe order may still exist.
+ */
 const NO_ORDER = {
   impossible: {
     name: "no-safe-order",

@@ -35,14 +35,21 @@ import { searchChange } from "./search-change.js";
 
 /** Objections to adding or removing hosts. Some of these rows also find mere doubts. */
 const TO_HOSTS: readonly ObjectionRow<EvaluatedHosts & NetworkEnds>[] = [
+  /** @accept `needed-host:HOST`: A host is removed that others need. */
   { name: "needed-host", leadsTo: "refused", isCheck: true, find: ({ needed }) => needed },
   { name: "new-errors", leadsTo: "refused", isCheck: true, find: ({ errors }) => errors },
   ...TO_PODS,
+  /** @accept `new-member:HOST`: A host is added that may not join its cluster. */
   { name: "new-member", leadsTo: "refused", isCheck: true, find: ({ newMembers }) => newMembers },
   { name: NOT_READ, leadsTo: "refused", isCheck: true, find: refuseNotRead },
+  /**
+   * @objection `broken-flows`: Working traffic breaks. Fix that, or add an
+   * [invariant](troubleshooting.md#the-target-breaks-flows).
+   */
   { name: "broken-flows", leadsTo: "refused", find: ({ flows }) => flows },
 ];
 
+/** @objection `mixed-change`: Hosts are added or removed while others change too. Split the change. */
 const MUST_BE_GUARDED = named(
   "mixed-change",
   unproved(

@@ -11,7 +11,7 @@ import {
 import { listCaveats, listPhaseCaveats } from "./caveats.js";
 import { nameBrokenFlows } from "./name-broken-flows.js";
 import { raise } from "./objection.js";
-import { TO_REST } from "./objections.js";
+import { TO_REST } from "./objections-to-rest.js";
 import { type DecidedChange, placeEnds } from "./request.js";
 import { findOrder, hasPlan } from "./search-change.js";
 import type { ReviewedChange, SearchedChange } from "./stages.js";

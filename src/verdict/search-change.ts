@@ -51,7 +51,11 @@ export function searchChange(request: VerdictRequest, opened: OpenedChange): Sea
   return { ...ordered, opened, outcome, objections, underNewRules, lines };
 }
 
-/** A NIC that no segment lists counts as unplugged. The errors and losses that follow from that are no fault of the config. */
+/**
+ * A NIC that no segment lists counts as unplugged. The errors and losses that follow from that are no fault of the config.
+ *
+ * @objection `unlisted-nic`: A NIC counts as unplugged. List it in its [segment](fleet.md#segments).
+ */
 function blameUnlistedNics(raised: Objected, { before, after }: NetworkEnds): Objected {
   const { outcome, objections } = raised;
   const isLoss =

@@ -74,6 +74,10 @@ function findNeededServers({ outcome, change: { down }, guarded }: FinishedPlan)
 const WHY =
   "The change reloads config files that contain settings which are not active. That would load them too, and no proof covers them.";
 
+/**
+ * @accept `configuration-not-in-force:HOST:SETTING`: A reload also loads a setting that the host's files have, but that
+ * is not active.
+ */
 const UNLOADED: ObjectionRow<{ readonly findings: readonly Finding[] }> = {
   name: "unloaded-settings",
   leadsTo: "refused",
@@ -81,6 +85,7 @@ const UNLOADED: ObjectionRow<{ readonly findings: readonly Finding[] }> = {
   find: ({ findings }) => (findings.length === 0 ? null : { ...refused(WHY), findings }),
 };
 
+/** @accept `removed-tunnel:HOST`: wg-quick restarts the interface below flannel's tunnel. */
 const REMOVED_TUNNEL: ObjectionRow<{ readonly steps: readonly GuardedStep[]; readonly before: Network }> = {
   name: "removed-tunnel",
   leadsTo: "refused",

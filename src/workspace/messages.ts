@@ -36,7 +36,7 @@ const NEXT: Readonly<Record<ExpectedFile, string>> = {
     "Pass a directory with `wiring.json` and `hosts/NAME/addr.json`. `pointsman collect` creates one.",
   "config directory": "Pass the directory that the fleet file's paths are relative to, or `git:REVISION`.",
   "fleet file": "Pass the path of the fleet file, usually `pointsman.yaml`.",
-  "change file": "Pass the path of the change file. To write one, see `pointsman docs change`.",
+  "change file": "Pass the path of the change file. To write one, see `pointsman docs change-file`.",
   diagnosis:
     "Pass the `diagnosis.json` in a snapshot that `diagnose` saved, or run `pointsman diagnose ... --json -o FILE`.",
   "watch events file": "Pass the events file written by `pointsman watch`.",

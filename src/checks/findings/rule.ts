@@ -102,10 +102,10 @@ export interface CheckInput {
 
 /** One check: a pure function with its explanation. */
 export interface CheckRule {
-  /** Kebab-case; also the name of its page in docs/checks/. */
+  /** Kebab-case; also its heading in docs/checks.md, which is generated from the `@check` in each rule's TSDoc. */
   readonly name: string;
   readonly title: string;
-  /** What it detects and why that matters, with the kernel's rule. */
+  /** For SARIF: what it detects and why that matters, with the kernel's rule. */
   readonly explanation: string;
   /** Orders findings of the same severity in text output. The default is `latent`. */
   readonly harm?: (typeof HARMS)[number];

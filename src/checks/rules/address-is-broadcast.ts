@@ -2,7 +2,12 @@ import type { Address, Host } from "#model/index.js";
 import { broadcastOf, formatIp } from "#model/ip/index.js";
 import { defineRule, type Found } from "../findings/rule.js";
 
-/** An address that is the last one of its own prefix. */
+/**
+ * @check A host uses the last address of its subnet, such as `10.0.0.127/25`. Neighbours treat it as the broadcast
+ * address and refuse to connect. /31 and /32 are exempt.
+ *
+ * **Fix:** Change the address, or correct the prefix length.
+ */
 export const addressIsBroadcast = defineRule({
   name: "address-is-broadcast",
   harm: "breaks",

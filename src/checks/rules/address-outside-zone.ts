@@ -14,7 +14,15 @@ import { quotedAnd } from "#model/text/index.js";
 import { allAddresses, type PlacedAddress } from "../facts/topology.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
-/** Addresses in a zone meant for other roles, or whose network overlaps one. */
+/**
+ * @check The fleet file's [`zones`](fleet.md#zones) say which roles of host belong in which prefix. This check reports
+ * an address in a zone meant for other roles, or one whose subnet extends into such a zone. For example, a node with
+ * `10.10.0.2/8` treats a guest zone `10.20.0.0/16` as on-link, so its traffic bypasses the router between the zones.
+ *
+ * An address that is in no zone gets a note, unless its host is a router.
+ *
+ * **Fix:** Use the zone's prefix length and route to other zones, or correct the zone in the fleet file.
+ */
 export const addressOutsideZone = defineRule({
   name: "address-outside-zone",
   families: FAMILIES,

@@ -6,7 +6,13 @@ import { flowLine } from "../facts/flow-cause.js";
 import { fewLines, partsOfFlows } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
-/** Flows whose reply takes a different path from the request. */
+/**
+ * @check A reply takes a different path from its request. For example, `10.0.1.5/16` sends directly to `10.0.2.5/24`,
+ * which replies through its gateway. This works now, but a stateful firewall or strict `rp_filter` would break it. It
+ * is a warning if a `router` sees only one direction, otherwise a note.
+ *
+ * **Fix:** Use the same prefix length and gateway at both ends.
+ */
 export const asymmetricPath = defineRule({
   name: "asymmetric-path",
   families: FAMILIES,

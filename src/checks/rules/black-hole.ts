@@ -18,7 +18,23 @@ import { fewLines, partsOfFlows } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 import { wordsOf } from "../findings/words.js";
 
-/** Places where packets to fleet addresses are dropped although the sender has a route. */
+/**
+ * @check A host has a route to another host, but the request or reply is dropped. It is an error if the sender has a
+ * specific route to the destination, and a warning if it has only a default route. The check ignores:
+ *
+ * - `blackhole`, `unreachable` and `prohibit` routes, isolated bridge ports, and drops that
+ *   [`rp-filter-drop`](#rp-filter-drop) reports;
+ * - pod and Service addresses, for senders outside the cluster;
+ * - tunnels, private bridges and unrouted storage networks, for senders with only a default route;
+ * - drops by a firewall, which count as intended. But if a specific route leads through a host whose FORWARD chain
+ *   drops the traffic, the check warns.
+ *
+ * **Fix:** Run `pointsman trace FROM TO`, then correct the route. If the loss is intended, add a `blackhole` route.
+ *
+ * A gateway that is not in the fleet never replies in the simulation, so it looks like a black hole. Add it with
+ * `pointsman init root@ADDRESS`, or as a [device](fleet.md#device). If the sender has only /32 addresses, as at a
+ * hosting provider, the check only warns that the path through its gateway is not known.
+ */
 export const blackHole = defineRule({
   name: "black-hole",
   families: FAMILIES,

@@ -3,7 +3,12 @@ import { few } from "#model/text/index.js";
 import { findStrayCables } from "#simulate/dataplane/index.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
-/** Bonds with a cable that does not lead where another one does. */
+/**
+ * @check One cable of a bond reaches a subnet, and another does not, for example because only one of the two switch
+ * ports carries the subnet's VLAN. Pings may pass until the bond fails over or moves load.
+ *
+ * **Fix:** Give both switch ports, and the link between their switches, the same VLANs.
+ */
 export const bondCablesDiffer = defineRule({
   name: "bond-cables-differ",
   title: "The cables of a bond lead to different networks",

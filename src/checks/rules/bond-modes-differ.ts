@@ -10,7 +10,12 @@ import {
 import { areMismatched, readBondEnd } from "#simulate/dataplane/index.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
-/** Two bonds that are cabled to each other and disagree on which cables to use. */
+/**
+ * @check Two bonds are cabled to each other in modes that do not match. One bond may then send on a cable that the
+ * other ignores, as when `balance-rr` uses both cables and `active-backup` listens on only one.
+ *
+ * **Fix:** Give both the same mode, unless there is a switch between them.
+ */
 export const bondModesDiffer = defineRule({
   name: "bond-modes-differ",
   harm: "breaks",

@@ -2,7 +2,13 @@ import { type Host, type Link, linkOf, portsOfLink } from "#model/index.js";
 import { shellQuote } from "#model/text/index.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
-/** Bonds that have several ports, or get them from the config files, and cannot use one of them. */
+/**
+ * @check A port of a bond is down or has no carrier, or the config files list a port that the running bond lacks.
+ * Traffic still passes, so nothing else shows it until the last port fails. A bond with only one port is not reported.
+ *
+ * **Fix:** Check the cable, or bring the port up. If it is down after each boot under ifupdown2, see
+ * [`hwaddress` on a bond](formats.md#ifupdown).
+ */
 export const bondNotRedundant = defineRule({
   name: "bond-not-redundant",
   title: "A bond cannot use one of its ports",

@@ -18,7 +18,14 @@ import {
 /** Refusals after which the desired item exists anyway. */
 const ALREADY_THERE: ReadonlySet<string> = new Set(["address-exists", "link-exists", "rule-exists"]);
 
-/** Kernel operations in the configuration that fail at boot. */
+/**
+ * @check The kernel will reject a setting at boot, and some platforms then skip the rest of their network setup. It is
+ * only a warning if the reason is that the address, interface or rule already exists. See also
+ * [`next-hop-not-onlink`](#next-hop-not-onlink) and [`two-default-routes`](#two-default-routes). A change that adds a
+ * route to the skipped part is refused, because the route would never be set.
+ *
+ * **Fix:** Correct the value or the order at the reported line.
+ */
 export const bootRefused = defineRule({
   name: "boot-refused",
   title: "The kernel rejects a setting at boot",

@@ -2,7 +2,14 @@ import { indexSockets, isTransientLink, linkOf, portsOfLink, type Snapshot } fro
 import { findBridgeLoops, findFloodedUplinks } from "#simulate/dataplane/index.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
-/** Bridges without STP that connect a network to itself. */
+/**
+ * @check Bridges without STP connect a network to itself, so broadcasts circle until they fill it. The usual case is a
+ * bridge with two NICs that are plugged into the same switch. `plan` refuses a new loop, and a NIC with unknown cabling
+ * that could close one.
+ *
+ * **Fix:** Put the NICs into a bond, or turn on STP. If the NIC leads to another network, list it in that segment. If
+ * the switch breaks the loop, pass `--accept bridge-loop:HOST` to `plan`.
+ */
 export const bridgeLoop = defineRule({
   name: "bridge-loop",
   harm: "loops",

@@ -13,7 +13,12 @@ import {
 import { type ClusterView, clustersOf, type MemberView, placeOfFlag } from "../facts/cluster-view.js";
 import { defineRule, type Found } from "../findings/rule.js";
 
-/** A `cluster-dns` that the API server will not give to the DNS Service. */
+/**
+ * @check A server's `cluster-dns` is outside the service CIDR, or is the address of the Service `kubernetes`. The DNS
+ * Service cannot be created, so pods resolve no names. The check is skipped if the bundled CoreDNS is disabled.
+ *
+ * **Fix:** Use a free address of the service CIDR, usually the tenth, such as `10.43.0.10`.
+ */
 export const clusterDnsUnusable = defineRule({
   name: "cluster-dns-unusable",
   families: FAMILIES,

@@ -6,7 +6,21 @@ import { asFiltered, dropLines, type FilteredFlow, isOfPolicy, traceOf } from ".
 import { fewLines } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
-/** Ports that nodes need on each other and that a firewall rule blocks. */
+/**
+ * @check A firewall drops traffic that the cluster needs, although ping may work. In a cluster of more than 16 nodes,
+ * each node is tested only against the servers, and against the nodes before and after it in the list of nodes.
+ *
+ * The finding is only a warning for:
+ *
+ * - a port that only servers need, if it is not known which nodes are servers;
+ * - Cilium's health port;
+ * - the port of MetalLB's speakers, if the nodes' listeners were not read;
+ * - Calico's tunnel, if iptables on the receiving node drops it, because Calico's own rules usually accept it first.
+ *
+ * `plan` still refuses new rules that close Cilium's health port or Calico's tunnel.
+ *
+ * **Fix:** Allow the port from the other nodes. `pointsman trace FROM TO --tcp PORT` shows the rule.
+ */
 export const clusterPortClosed = defineRule({
   name: "cluster-port-closed",
   harm: "breaks",

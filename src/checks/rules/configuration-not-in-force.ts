@@ -13,7 +13,17 @@ import { describeRoute } from "#simulate/dataplane/index.js";
 import { findUnloaded, nameOfUnloaded, type UnloadedSetting } from "#simulate/live/index.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
-/** Settings that the configuration files have and the live host lacks. A plan asks the same comparison before it reloads a host. */
+/**
+ * A plan makes the same comparison before it reloads a host.
+ *
+ * @check The config files have a setting that the live host lacks, so the next reboot will change the network. It is an
+ * error if the host is known to have the checkout's files, and otherwise a warning. Hosts whose files are not fully
+ * understood are skipped. [`route-not-from-cold-boot`](#route-not-from-cold-boot) covers the opposite case.
+ *
+ * The check also warns of an IPv6 address that failed duplicate address detection.
+ *
+ * **Fix:** Load the setting with [`pointsman apply`](team.md#drift), or correct the file.
+ */
 export const configurationNotInForce = defineRule({
   name: "configuration-not-in-force",
   title: "A configured setting is not active",

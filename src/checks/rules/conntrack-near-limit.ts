@@ -1,7 +1,12 @@
 import type { Host } from "#model/index.js";
 import { defineRule, type Found } from "../findings/rule.js";
 
-/** Hosts whose conntrack table is nearly full. */
+/**
+ * @check The conntrack table was at least 80% full in the snapshot. A full table drops new connections, and a network
+ * change can make many clients reconnect at once.
+ *
+ * **Fix:** Find the source with `conntrack -L`, or raise `nf_conntrack_max`.
+ */
 export const conntrackNearLimit = defineRule({
   name: "conntrack-near-limit",
   title: "The conntrack table is nearly full",

@@ -5,7 +5,12 @@ import { allAddresses, type PlacedAddress } from "../facts/topology.js";
 import { fewLines } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
-/** A DHCP server that may lease an address that a host has configured statically. */
+/**
+ * @check A DHCP range includes static addresses on its segment, so the server may hand out a duplicate. The server's
+ * own addresses are ignored, and so are those that it reserves for their hosts.
+ *
+ * **Fix:** Change the range, move the hosts, or reserve their addresses.
+ */
 export const dhcpRangeOverStatic = defineRule({
   name: "dhcp-range-over-static",
   title: "A DHCP range covers static addresses",

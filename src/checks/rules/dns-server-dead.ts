@@ -5,7 +5,14 @@ import { topologyOf } from "#simulate/dataplane/index.js";
 import { evaluateUndelivered } from "../facts/filtered-flows.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
-/** DNS servers that did not answer a host, or that it cannot reach. What was measured says nothing about the target of a change. */
+/**
+ * What was measured says nothing about the target of a change.
+ *
+ * @check A host's DNS server did not answer when the snapshot was collected. It is an error if the host has no working
+ * one. Without a snapshot, the check warns of a DNS server that the host cannot reach in the simulation.
+ *
+ * **Fix:** Start the server, or set another one with `dns:` in a change file.
+ */
 export const dnsServerDead = defineRule({
   name: "dns-server-dead",
   families: FAMILIES,

@@ -1,7 +1,13 @@
 import { describeOtherFile, nameOfDrift, type OtherFile } from "#model/index.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
-/** Config files of which a host has another version than the checkout. */
+/**
+ * @check A host has another version of a config file than the checkout, lacks one, or has a network file that the
+ * checkout lacks. That is an error if the host's side has changed, and a warning if the host only lacks an edit of the
+ * checkout.
+ *
+ * **Fix:** [Adopt the host's version, or restore the checkout's](team.md#drift).
+ */
 export const drift = defineRule({
   name: "drift",
   title: "A host's config file differs from the checkout",

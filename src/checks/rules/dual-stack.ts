@@ -10,7 +10,14 @@ import {
 } from "../facts/cluster-view.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
-/** Settings of k3s that do not have the families of their cluster, or have them in another order. */
+/**
+ * @check The k3s flags `--cluster-cidr`, `--service-cidr` and `--node-ip` have different address families, or list them
+ * in a different order. For example, `--cluster-cidr` has an IPv4 and an IPv6 network, but `--service-cidr` has only
+ * IPv4. k3s does not start then. The only mismatch that k3s corrects by itself is the order of the addresses in an
+ * agent's `--node-ip`.
+ *
+ * **Fix:** Use the families that the cluster was created with, in the same order everywhere.
+ */
 export const dualStack = defineRule({
   name: "dual-stack",
   title: "A cluster's address families do not match",

@@ -14,7 +14,13 @@ import { addressesOf, type PlacedAddress } from "../facts/topology.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 import { wordsOf } from "../findings/words.js";
 
-/** One address on two hosts. */
+/**
+ * @check Two hosts have the same address, so whichever answers ARP first gets the traffic. It is an error on one
+ * segment, and a warning across segments. Host-local interfaces, such as container bridges, are ignored.
+ *
+ * **Fix:** Keep the address on one host, then run `ip neigh flush dev IFACE` on its neighbours. Use keepalived or
+ * kube-vip for a virtual IP.
+ */
 export const duplicateAddress = defineRule({
   name: "duplicate-address",
   families: FAMILIES,

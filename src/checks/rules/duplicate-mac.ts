@@ -4,7 +4,12 @@ import { type DomainMember, topologyOf } from "#simulate/dataplane/index.js";
 import { findDuplicateMacs } from "../facts/conflicts.js";
 import { defineRule, type Found } from "../findings/rule.js";
 
-/** The same MAC address on links of two hosts in one broadcast domain. */
+/**
+ * @check Two hosts on a segment share a MAC address, so each receives some of the other's traffic. The usual cause is a
+ * cloned virtual machine.
+ *
+ * **Fix:** Change one MAC address. For a virtual machine, do so in the hypervisor.
+ */
 export const duplicateMac = defineRule({
   name: "duplicate-mac",
   harm: "breaks",

@@ -4,7 +4,12 @@ import { type ClusterView, clustersOf, type MemberView } from "../facts/cluster-
 import { fewLines } from "../findings/evidence.js";
 import { defineRule, type Found } from "../findings/rule.js";
 
-/** Clusters with an even number of etcd members. */
+/**
+ * @check An even number of servers run etcd. etcd needs a majority, so four members tolerate one failure, the same as
+ * three. Two tolerate none.
+ *
+ * **Fix:** Turn one server into an agent, or add a server.
+ */
 export const etcdEvenMembers = defineRule({
   name: "etcd-even-members",
   title: "etcd has an even number of members",

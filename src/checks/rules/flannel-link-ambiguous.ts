@@ -14,7 +14,17 @@ import { privateAddresses } from "../facts/private-links.js";
 import { fewLines } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
-/** Nodes with several links, none of which is specified for flannel. */
+/**
+ * @check A k3s node has addresses on several interfaces, and neither `--flannel-iface` nor `--node-ip` is set. flannel
+ * then uses the interface of the default route. If that route moves, the node's tunnel address changes at the next
+ * restart.
+ *
+ * It is an error if `--flannel-iface` names an interface that is missing, or that has several addresses while
+ * `--node-ip` is not set, because k3s cannot start. Network files need not show a VPN's interface, so it is reported as
+ * missing only from a snapshot.
+ *
+ * **Fix:** Set both `--flannel-iface` and `--node-ip` on every node.
+ */
 export const flannelLinkAmbiguous = defineRule({
   name: "flannel-link-ambiguous",
   title: "flannel's interface is ambiguous",

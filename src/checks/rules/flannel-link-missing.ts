@@ -26,7 +26,30 @@ import {
   foundOfIssue,
 } from "../findings/rule.js";
 
-/** Nodes whose files give flannel no link to use, and live nodes that lack what its VXLAN needs while others send to them. */
+/**
+ * @check An interface that flannel needs is missing, or has the wrong address. The node's pods are then cut off, even
+ * if the node is Ready.
+ *
+ * In the config files of a k3s node, the check looks at the interface that flannel will use: `flannel-iface`, or else
+ * that of the default route. It reports that:
+ *
+ * - The interface is missing or has no address.
+ * - The interface's first address, which flannel takes, differs from `node-ip` (warning).
+ * - The interface has a DHCP address next to a static or virtual one (warning). flannel 0.28 prefers the static or
+ *   virtual address. A static address comes up before the lease, so flannel announces it after the next boot. This is
+ *   an error if it is in another subnet, and another node is not known to reach it. With `host-gw`, the route must be
+ *   direct. With VXLAN, a public address is assumed to be reachable. Firewalls are not considered.
+ *
+ * On a live node, the check reports that:
+ *
+ * - The tunnel `flannel.1` is missing, is down, has no address, or uses an address that the node no longer has.
+ * - The pods' bridge `cni0` is in the wrong subnet. A missing `cni0` is only a note, because the first pod creates it.
+ *
+ * **Fix:** Configure an address and a default route, or set `flannel-iface`. On a live node, read the log of flannel's
+ * pod, or `journalctl -u k3s -u k3s-agent`. If flannel's interface was deleted, restart that pod or k3s. If an
+ * admission webhook rejects updates of the Node, remove the webhook for that restart. If `cni0` has an old subnet,
+ * delete it and restart the node's pods.
+ */
 export const flannelLinkMissing = defineRule({
   name: "flannel-link-missing",
   harm: "breaks",

@@ -22,7 +22,29 @@ import { type FlannelView, flannelsOf, isLive } from "../facts/flannels.js";
 import { hostOf } from "../facts/refusals.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
-/** Nodes on which flannel, if it started again, would fail or tell the other nodes something else. */
+/**
+ * @check flannel chooses its interface and address only when it starts. A node that works now can therefore have its
+ * pods cut off at the next reboot, upgrade or eviction. The check applies flannel's rules
+ * to each node, on every distribution. It reports that:
+ *
+ * - flannel finds no interface, or none with an address. That is an error, or a warning if its flags were not read. For
+ *   k3s from files alone, [`flannel-link-missing`](#flannel-link-missing) reports this.
+ * - an annotation or `--public-ip` names an address that the change removes from the node, or an address in the node's
+ *   subnets that the node does not have (error). Any other address is accepted, because it may be the node's public
+ *   address behind NAT.
+ * - `MTU` in flannel's ConfigMap is larger than that of its interface (error).
+ * - flannel's pod would choose another interface or address than it has (warning).
+ *
+ * When a node's address moves to a new interface, such as a bridge over the NIC, only a plan that
+ * [models flannel](cluster.md#flannel) restarts flannel's pod. After any other plan, the pod moves to the new
+ * interface whenever it next starts. If you roll back after that, flannel's tunnel is deleted with the interface, and
+ * you must restart flannel.
+ *
+ * **Fix:** Keep a default route, or first name the interface with `--iface` or `flannel-iface`. Remove an annotation
+ * with an old address, or an `MTU` that is too large. If flannel's pod would choose another interface or address,
+ * restart it now, while you can watch the result; `check` prints the command. Run `pointsman collect` after each of
+ * these, or if the flags were not read.
+ */
 export const flannelNextStart = defineRule({
   name: "flannel-next-start",
   title: "flannel fails or moves at its next start",

@@ -14,7 +14,13 @@ import {
 import { fewLines } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
-/** Hosts that do not forward traffic between pods. */
+/**
+ * @check A FORWARD chain drops traffic between pods on different nodes. Docker, ufw and firewalld often cause this.
+ * Calico and kube-router network policies count as intentional.
+ *
+ * **Fix:** Accept traffic from and to the pod network in the table that drops it. An accept in another table does not
+ * help, because a packet must pass every table.
+ */
 export const forwardDropsPods = defineRule({
   name: "forward-drops-pods",
   harm: "breaks",

@@ -15,7 +15,18 @@ import {
 import { type Advertiser, buildAdvertisersOn } from "../facts/advertisers.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
-/** Hosts that need router advertisements, on a link where forwarding makes the kernel ignore them. */
+/**
+ * @check With IPv6 forwarding on, the kernel ignores router advertisements unless `accept_ra` is 2. The host loses its
+ * default route at once, and its autoconfigured addresses when they expire. k3s and Docker turn forwarding on if they
+ * use IPv6, and ifupdown2 does so on each bridge with an address.
+ *
+ * The check reports an interface only if it needs advertisements: its files ask for autoconfiguration, it has an
+ * autoconfigured address, or a router offers a default route that the host lacks. An interface is not reported if a
+ * network daemon handles its advertisements in place of the kernel.
+ *
+ * **Fix:** Set `net.ipv6.conf.IFACE.accept_ra=2` (with systemd-networkd: `IPv6AcceptRA=yes`), or use a static address
+ * and gateway.
+ */
 export const forwardingIgnoresRouters = defineRule({
   name: "forwarding-ignores-routers",
   title: "Forwarding makes a host ignore router advertisements",

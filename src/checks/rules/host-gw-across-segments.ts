@@ -3,7 +3,12 @@ import { type ClusterView, clustersOf } from "../facts/cluster-view.js";
 import { fewLines } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
-/** Clusters with flannel's host-gw whose nodes do not share a segment. */
+/**
+ * @check The cluster uses flannel's `host-gw`, but its nodes do not share a segment. Routers in between have no routes
+ * to the pods.
+ *
+ * **Fix:** Put the nodes on one segment, or use `vxlan`.
+ */
 export const hostGwAcrossSegments = defineRule({
   name: "host-gw-across-segments",
   harm: "breaks",

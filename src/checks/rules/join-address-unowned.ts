@@ -4,7 +4,12 @@ import { clustersOf } from "../facts/cluster-view.js";
 import { fewLines } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
-/** Members whose join address is in their own subnet but has no known owner. */
+/**
+ * @check A node's `--server` address is in its own subnet, but is neither a known host nor the cluster's `vip`. The
+ * node may be unable to join. The check is skipped if any node's address is unknown.
+ *
+ * **Fix:** Correct the address, or add it to [the fleet file](fleet.md) as `vip` or as a device.
+ */
 export const joinAddressUnowned = defineRule({
   name: "join-address-unowned",
   families: FAMILIES,

@@ -8,7 +8,14 @@ import { fewLines, partsOfFlows } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 import { wordsOf } from "../findings/words.js";
 
-/** Packets that come back to a host that already forwarded them. */
+/**
+ * @check Hosts forward a packet to each other until its TTL expires, multiplying the load by up to 64. The check traces
+ * every host address, and one unused address in each routed network.
+ *
+ * **Fix:** Correct the route or ARP entry on one of the hosts. A route for a large network often loops for its unused
+ * parts: one router sends all of `10.8.0.0/16` to a second, which has only `10.8.1.0/24` and sends the rest back by its
+ * default route. Add a `blackhole` or `unreachable` route for the large network on the second router.
+ */
 export const loop = defineRule({
   name: "loop",
   families: FAMILIES,

@@ -5,7 +5,14 @@ import { type ModelledPing, modelPings } from "../facts/measured-pings.js";
 import { fewLines } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Finding, type Found } from "../findings/rule.js";
 
-/** Measurements between hosts that disagree with the kernel model. */
+/**
+ * @check The [pings saved in the snapshot](snapshot.md#what-was-measured) contradict the model: a ping failed that
+ * should work, or the reverse. Plans believe the pings. This check does not compare TCP ports, but
+ * [`verify`](inspect.md#verify) does. An outdated measurement is reported as [`unreadable-input`](#unreadable-input).
+ *
+ * **Fix:** Run `pointsman trace FROM TO`. If the ping failed, check that path for a faulty cable or switch, or a host
+ * that ignores pings. If it worked, add the missing port or device to the fleet file. Then measure again.
+ */
 export const measuredDiffers = defineRule({
   name: "measured-differs",
   harm: "drops",

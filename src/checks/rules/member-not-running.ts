@@ -3,7 +3,13 @@ import { type ClusterView, clustersOf, type MemberView } from "../facts/cluster-
 import { fewLines } from "../findings/evidence.js";
 import { defineRule, type Found } from "../findings/rule.js";
 
-/** Members that listen on no port of the cluster, while others of their kind do. */
+/**
+ * @check When the snapshot was collected, a node was not listening on any cluster port, although another node with the
+ * same role was. For a server this is an error, because quorum is at risk. Since the check compares nodes with each
+ * other, it finds nothing when all servers or all agents are down; `pointsman init` reports that.
+ *
+ * **Fix:** Start the service and run `pointsman init` again, or remove the node from `clusters` in the fleet file.
+ */
 export const memberNotRunning = defineRule({
   name: "member-not-running",
   harm: "breaks",

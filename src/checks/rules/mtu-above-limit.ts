@@ -2,7 +2,14 @@ import { type Host, type Link, linkOf } from "#model/index.js";
 import { sourceOfMtu } from "../facts/mtu-source.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
-/** NICs to which a change or the config files give an MTU that their driver does not accept. */
+/**
+ * @check A change or a config file gives a NIC, or its bond, a larger MTU than the NIC's driver accepts. `ip -d link`
+ * shows that limit as `maxmtu`, so this check needs a snapshot.
+ *
+ * A virtio NIC takes its limit from the hypervisor when the guest starts. Proxmox VE 9 gives it the MTU of its bridge.
+ *
+ * **Fix:** Use a smaller MTU. For a guest, raise the MTU on the hypervisor, then stop and start the guest.
+ */
 export const mtuAboveLimit = defineRule({
   name: "mtu-above-limit",
   title: "An MTU is above the limit of the NIC",

@@ -6,7 +6,17 @@ import { buildMtuDoubt, type MtuDoubt } from "../facts/unknown-mtus.js";
 import { fewLines } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
-/** Links on one segment whose MTUs differ, or exceed the segment's. */
+/**
+ * @check Interfaces on a segment have different MTUs (warning), or one exceeds the segment's `mtu` in the fleet file
+ * (error). Oversized frames are dropped silently, so large transfers hang.
+ *
+ * The check adds a note for an interface whose MTU it cannot know. That is the case on a [device](fleet.md#device).
+ * Without a snapshot, it is also the case for a DHCP interface whose files set no MTU, because the lease may set one.
+ * There is no note if the host ignores the lease's MTU: with `use-mtu: false` in netplan, or without `UseMTU=yes` in
+ * networkd.
+ *
+ * **Fix:** Use one MTU. Raise it on switches first; lower it on hosts first.
+ */
 export const mtuDiffers = defineRule({
   name: "mtu-differs",
   harm: "breaks",

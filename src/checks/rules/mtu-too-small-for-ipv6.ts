@@ -3,7 +3,14 @@ import { formatIp, IPV6 } from "#model/ip/index.js";
 import { sourceOfMtu } from "../facts/mtu-source.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
-/** Interfaces on which the kernel turns IPv6 off; net/ipv6/addrconf.c, addrconf_notify. It takes whole hosts, since no IPv6 may be left. */
+/**
+ * See net/ipv6/addrconf.c, addrconf_notify. This takes whole hosts, since no IPv6 may be left.
+ *
+ * @check An interface that has or should have IPv6 has an MTU below 1280. The kernel then removes its IPv6 addresses
+ * and routes, and rejects new ones.
+ *
+ * **Fix:** Set at least 1280, and add static addresses again.
+ */
 export const mtuTooSmallForIpv6 = defineRule({
   name: "mtu-too-small-for-ipv6",
   harm: "breaks",

@@ -4,7 +4,14 @@ import { sourceOfMtu } from "../facts/mtu-source.js";
 import { buildMtuDoubt, type MtuDoubt } from "../facts/unknown-mtus.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
-/** VXLAN links whose encapsulated packets do not fit the lower link. */
+/**
+ * @check A VXLAN interface's MTU plus 50 bytes (70 over IPv6) exceeds the MTU of the network under it. For example,
+ * `flannel.1` with an MTU of 1450 does not fit a NIC that was lowered to 1400. Small requests work, but large responses
+ * may hang.
+ *
+ * **Fix:** Raise the MTU along the entire path, or lower that of the VXLAN interface and [the pods](limits.md#mtu).
+ * Restarting flannel does not resize an existing tunnel.
+ */
 export const mtuTooSmallForOverlay = defineRule({
   name: "mtu-too-small-for-overlay",
   harm: "breaks",

@@ -4,7 +4,14 @@ import { type Hop, probeDiscovery, topologyOf } from "#simulate/dataplane/index.
 import { findIpv6Sides, type Ipv6Side } from "../facts/ipv6-sides.js";
 import { defineRule, type Found } from "../findings/rule.js";
 
-/** Interfaces on which a host's own rules keep it from resolving its IPv6 neighbours, or them from resolving it. */
+/**
+ * @check A host's firewall drops neighbour solicitations or advertisements on an interface with a global IPv6 address.
+ * IPv6 then works only until the cached neighbours expire. Accepting `established,related` is not enough: these packets
+ * are untracked. The check warns if neighbour discovery fails with all of the host's gateways, or with every neighbour
+ * in a sample of up to eight.
+ *
+ * **Fix:** Accept ICMPv6 types 135 and 136 from any address, not only from `fe80::/10`.
+ */
 export const neighbourDiscoveryDropped = defineRule({
   name: "neighbour-discovery-dropped",
   harm: "breaks",

@@ -7,7 +7,14 @@ import { ownersFrom } from "../facts/topology.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 import { wordsOf } from "../findings/words.js";
 
-/** Neighbour entries that point to a machine other than the owner of the address. */
+/**
+ * @check An ARP entry has the wrong MAC address, so packets go to the wrong host. Failed and incomplete entries,
+ * addresses on other segments, and the host's own addresses are ignored. If a plan takes an address that a cache shows
+ * on an unknown machine, the entry is right, and the objection is `address-in-use:ADDRESS`.
+ *
+ * **Fix:** Remove the entry with `ip neigh flush`, adding `nud all` if it is permanent. Leave entries on `flannel.1`
+ * alone. If the wrong entry returns, see [`one-mac-many-addresses`](#one-mac-many-addresses).
+ */
 export const neighbourNotOwner = defineRule({
   name: "neighbour-not-owner",
   families: FAMILIES,

@@ -8,7 +8,12 @@ import { fewLines } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 import { wordsOf } from "../findings/words.js";
 
-/** Gateways whose owner drops packets that are not addressed to it. */
+/**
+ * @check A gateway has forwarding disabled on the incoming interface, and silently drops the traffic. Hosts with
+ * unknown sysctls are skipped.
+ *
+ * **Fix:** Set `net.ipv4.ip_forward=1` permanently on the gateway, or use a different gateway.
+ */
 export const nextHopDoesNotForward = defineRule({
   name: "next-hop-does-not-forward",
   families: FAMILIES,

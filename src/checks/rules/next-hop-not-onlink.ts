@@ -5,7 +5,19 @@ import { alternatives, connectedLine, gatewayRoutes, isGatewayOnlink, routeText 
 import { isGatewayNotOnlink, refusalsOf, refusedRoute } from "../facts/refusals.js";
 import { type CheckInput, defineRule, type Found, foundOfIssue } from "../findings/rule.js";
 
-/** Routes whose gateway is in no connected prefix: refused at boot, or surviving only because of an earlier address. */
+/**
+ * @check A route's gateway is not in a connected subnet, so the kernel rejects the route at boot. An example is the
+ * gateway `10.0.0.1` on a host with `10.10.0.2/16`. A running host may
+ * [still have the route](#route-not-from-cold-boot) from an earlier address. The finding is only a warning if a NixOS
+ * host may have a further address that Pointsman could not evaluate.
+ *
+ * **Fix:** Use a gateway in a connected subnet. Or, if it is on the same segment, mark the route on-link:
+ *
+ * - NixOS: `options.onlink = ""`
+ * - ifupdown: `post-up ip route add ... onlink`
+ * - networkd: `GatewayOnLink=yes`
+ * - netplan: `on-link: true`
+ */
 export const nextHopNotOnlink = defineRule({
   name: "next-hop-not-onlink",
   families: FAMILIES,

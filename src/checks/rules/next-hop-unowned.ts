@@ -7,7 +7,12 @@ import { type GatewayRoute, gatewayRoutes, routeText } from "../facts/next-hop.j
 import { fewLines } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
-/** Gateway addresses that no host owns. */
+/**
+ * @check No known host has the gateway's address. Traffic fails unless an unlisted device has it. It is only a note if
+ * the host is alone on the segment, as on an uplink. `plan` refuses a change in which a host gives up that address.
+ *
+ * **Fix:** Correct the gateway, or add the device to the fleet file.
+ */
 export const nextHopUnowned = defineRule({
   name: "next-hop-unowned",
   families: FAMILIES,

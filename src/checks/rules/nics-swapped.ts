@@ -15,7 +15,16 @@ import { addressesOf, type PlacedAddress } from "../facts/topology.js";
 import { fewLines } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
-/** Hosts that have a subnet on one interface, while another one leads to the rest of that subnet. */
+/**
+ * @check A host has its address in a subnet on one NIC or VLAN, but most other hosts of that subnet are reached through
+ * a different one. For example, its storage address is on `eth1`, but `eth0` is plugged into the storage switch.
+ *
+ * Pings may pass, because Linux answers ARP for any of its addresses on any interface. But requests then use one
+ * network and replies the other, so one failed switch breaks both subnets. If equally many hosts are cabled each way,
+ * the check cannot tell which are wrong, and reports both groups.
+ *
+ * **Fix:** Swap the cables or the addresses, or correct `segments`.
+ */
 export const nicsSwapped = defineRule({
   name: "nics-swapped",
   title: "A subnet is on the wrong interface",

@@ -17,7 +17,13 @@ import { privateAddresses } from "../facts/private-links.js";
 import { fewLines } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
-/** Nodes with several addresses, none of which is set as the node address. */
+/**
+ * @check A node has several addresses and no `--node-ip`, so k3s may choose a different one after a restart. The check
+ * counts addresses from DHCP, but not those on the cluster's own interfaces, such as `cni0`. It is an error if
+ * `--node-ip` is an address that the host lacks.
+ *
+ * **Fix:** Set `--node-ip` on every node.
+ */
 export const nodeIpAmbiguous = defineRule({
   name: "node-ip-ambiguous",
   title: "A node's IP address is ambiguous",

@@ -3,7 +3,12 @@ import { formatIp, IPV6 } from "#model/ip/index.js";
 import { clustersOf, type MemberView, placeOfFlag } from "../facts/cluster-view.js";
 import { defineRule, type Found } from "../findings/rule.js";
 
-/** Nodes that run at a temporary or deprecated IPv6 address. */
+/**
+ * @check A node's IPv6 address, in `node-ip` or as its etcd peer address, is temporary or deprecated. When it expires,
+ * the node leaves its cluster. The check needs a snapshot.
+ *
+ * **Fix:** Give the host a static address, and plan a change of `node-ip` to it.
+ */
 export const nodeIpExpires = defineRule({
   name: "node-ip-expires",
   title: "A node's IPv6 address is temporary or deprecated",

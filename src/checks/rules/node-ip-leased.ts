@@ -5,7 +5,12 @@ import { clustersOf, type MemberView, placeOfFlag } from "../facts/cluster-view.
 import { mayBeOfVpn, nodeCandidates } from "../facts/node-candidates.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
-/** Fixed addresses in a node's settings that only a lease can provide. */
+/**
+ * @check The address in `node-ip` or `bind-address` comes from DHCP, and no config file reserves it. With a different
+ * lease, the node cannot start.
+ *
+ * **Fix:** Make the address static, or reserve it.
+ */
 export const nodeIpLeased = defineRule({
   name: "node-ip-leased",
   title: "A node's fixed address depends on DHCP",

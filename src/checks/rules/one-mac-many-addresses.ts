@@ -6,7 +6,13 @@ import { listNeighboursInUse } from "../facts/neighbour-state.js";
 import { fewLines } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
-/** Neighbour caches in which addresses of several hosts have one MAC address. */
+/**
+ * @check An ARP cache maps several hosts to one MAC address, so one machine receives their traffic. If that machine's
+ * sysctls are known, the finding says whether proxy ARP or a program is answering.
+ *
+ * **Fix:** Turn off `proxy_arp` for `all` and the interface, or move the load balancer's pool away from host and DHCP
+ * addresses. With MetalLB, start k3s with `--disable servicelb`. Then flush the ARP caches.
+ */
 export const oneMacManyAddresses = defineRule({
   name: "one-mac-many-addresses",
   harm: "breaks",

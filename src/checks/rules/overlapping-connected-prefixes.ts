@@ -11,7 +11,13 @@ import { compareIps, FAMILIES, formatPrefix, isIPv6, overlaps, samePrefix } from
 import { isClusterLink } from "#model/nodes/index.js";
 import { defineRule, type Found } from "../findings/rule.js";
 
-/** Two links of one host whose networks share addresses. */
+/**
+ * @check Two interfaces on a host have overlapping subnets, such as `10.0.0.5/24` on `eth0` and `10.0.0.6/24` on
+ * `eth1`. The host sends through only one of them to the addresses in the overlap, and the choice can change at boot.
+ * The check ignores `noprefixroute`, /32 and cluster interfaces.
+ *
+ * **Fix:** Use separate subnets, or join the interfaces in a bond or bridge.
+ */
 export const overlappingConnectedPrefixes = defineRule({
   name: "overlapping-connected-prefixes",
   families: FAMILIES,

@@ -4,7 +4,13 @@ import { type Hop, type ProbedSide, probeTooBig, topologyOf } from "#simulate/da
 import { findIpv6Sides } from "../facts/ipv6-sides.js";
 import { defineRule, type Found } from "../findings/rule.js";
 
-/** Hosts whose rules allow a connection, but drop the error that reports its path MTU. */
+/**
+ * @check A host's firewall allows an IPv6 connection, but drops the ICMPv6 error that reports a smaller path MTU. Pings
+ * work, and large transfers hang. The check simulates a connection to TCP port 443 towards each gateway and across
+ * routers, and gives a warning.
+ *
+ * **Fix:** Accept ICMPv6 type 2, or the conntrack state `related`.
+ */
 export const packetTooBigDropped = defineRule({
   name: "packet-too-big-dropped",
   families: [IPV6],

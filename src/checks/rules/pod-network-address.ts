@@ -14,7 +14,28 @@ import {
 } from "../facts/pod-network-nodes.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
-/** Nodes on which the settings of Calico or Cilium find no address or interface, or the wrong one. */
+/**
+ * @check [Calico and Cilium](cluster.md#pod-networks) choose a node's address and interfaces by settings that are not
+ * updated when the node's network changes. The check reports that:
+ *
+ * - Calico uses an address that no other node reaches, although they reach the node at another one (error). The address
+ *   is the source of its VXLAN tunnel in a snapshot, or without that tunnel the one that its detection finds.
+ * - Calico's `interface=`, `cidr=`, `can-reach=` or `skip-interface=` finds no address. Calico then keeps the address
+ *   that it had. That is an error if the planned change breaks the detection or removes the kept address, and otherwise
+ *   a warning.
+ * - Calico would move to another address. `first-found` takes the newest interface, such as a new storage VLAN. That is
+ *   a warning if the other nodes are known to reach the new address, and otherwise an error.
+ * - the target of `can-reach=` is in a subnet that the node leaves, so Calico would keep the old address too long
+ *   (error).
+ * - Cilium's `devices` no longer matches the interface with the node IP (error), or matches no interface at all
+ *   (warning).
+ * - the node IP moves to a bridge, which some versions of Cilium leave out unless `devices` names it (warning).
+ *
+ * A DNS name in `can-reach=` is not resolved. Nodes with DHCP are checked only from a snapshot.
+ *
+ * **Fix:** First list both the old and the new interface or subnet in the setting, or let Calico use
+ * `kubernetes-internal-ip`. Deploy that, and plan again.
+ */
 export const podNetworkAddress = defineRule({
   name: "pod-network-address",
   harm: "breaks",

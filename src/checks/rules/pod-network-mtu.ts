@@ -10,7 +10,18 @@ import {
 import { buildMtuDoubt } from "../facts/unknown-mtus.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
-/** Nodes whose interface is too small for the MTU in the settings of Calico, Canal or Cilium. */
+/**
+ * @check The MTU in the settings of [Calico, Canal or Cilium](cluster.md#pod-networks) does not fit a node's interface
+ * or its segment. Small requests work, but large responses hang.
+ *
+ * For Calico and Canal the setting is the pods' MTU, so the tunnel's overhead comes on top: 1450 with VXLAN needs 1500
+ * on the node. Cilium's setting already includes the overhead.
+ *
+ * It is only a warning if a snapshot shows that the tunnel's interface fits, as under RKE2's Canal with WireGuard. The
+ * node then tells its pods to send smaller packets.
+ *
+ * **Fix:** First lower the setting, restart the agents and recreate the pods. Then lower the MTU of the nodes.
+ */
 export const podNetworkMtu = defineRule({
   name: "pod-network-mtu",
   harm: "breaks",

@@ -6,7 +6,20 @@ import { compileHost, routeOutput } from "#simulate/dataplane/index.js";
 import { describeOrigin, listSetUpNodes, podNetworkEndOf } from "../facts/pod-network-nodes.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
-/** Routes between nodes that work for the nodes, but not for the mode of their pod network. */
+/**
+ * @check Two nodes reach each other, but by a route that their [pod network](cluster.md#pod-networks) cannot use:
+ *
+ * - Without a tunnel, each node is the next hop to its pods. A next hop must be on-link, so this fails if a router lies
+ *   between two nodes.
+ * - Calico accepts IPIP only from the address that it has for a node, or from `externalNodesList`. The route gives the
+ *   packets another source.
+ *
+ * If a node has several addresses, and it is unknown which one the pod network uses, `check` reports nothing. `plan`
+ * still reports the fault if the change causes it.
+ *
+ * **Fix:** Keep the nodes in one subnet, or first switch to a tunnel. For IPIP, give the route the node's address as
+ * its source.
+ */
 export const podNetworkPath = defineRule({
   name: "pod-network-path",
   harm: "breaks",

@@ -7,7 +7,14 @@ import { clustersOfPool, describePool, distinctPools, findDoubt } from "../facts
 import { fewLines } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
-/** Two load balancers, or two pools, that compete for the same addresses or Services. */
+/**
+ * @check Two load balancers compete for the addresses of LoadBalancer Services: two address pools overlap, or two
+ * programs, such as MetalLB and kube-vip, announce the same pool. Each chooses its own node for an address, so two
+ * nodes answer ARP for it. The check also warns if k3s's built-in ServiceLB runs beside another load balancer's pool.
+ *
+ * **Fix:** Keep one load balancer for each address, or give the Services of one a `loadBalancerClass` that the other
+ * leaves alone.
+ */
 export const poolAnnouncedTwice = defineRule({
   name: "pool-announced-twice",
   title: "Two load balancers serve one address pool",

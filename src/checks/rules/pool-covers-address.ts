@@ -7,7 +7,13 @@ import { allAddresses, type PlacedAddress } from "../facts/topology.js";
 import { fewLines } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
-/** A load balancer that may give a Service an address which something else uses. */
+/**
+ * @check An address pool of MetalLB, kube-vip or Cilium includes a host, a gateway, a virtual IP or DHCP addresses. A
+ * Service that gets such an address takes the traffic away from the address's owner. Pools come from the snapshot and
+ * from manifests and Helm values.
+ *
+ * **Fix:** Shrink or move the pool.
+ */
 export const poolCoversAddress = defineRule({
   name: "pool-covers-address",
   families: FAMILIES,

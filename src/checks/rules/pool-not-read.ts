@@ -1,6 +1,12 @@
 import { defineRule } from "../findings/rule.js";
 
-/** A pool whose addresses are unknown, so that the other checks say nothing about it. */
+/**
+ * @check The manifest of a load balancer's address pool is invalid or is a template, or the snapshot lacks the pools.
+ * Their addresses are unknown, so no check covers them, and a plan that changes addresses
+ * [says so](verdicts.md#not-read).
+ *
+ * **Fix:** Correct the manifest, or read the cluster with `pointsman collect`.
+ */
 export const poolNotRead = defineRule({
   name: "pool-not-read",
   title: "An address pool could not be read",

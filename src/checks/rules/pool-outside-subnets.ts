@@ -10,7 +10,17 @@ import { describeRouter, findStranded } from "../facts/find-stranded.js";
 import { clustersOfPool, describePool, distinctPools, findDoubt } from "../facts/pool-facts.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
-/** Addresses for Services that no packet from outside the cluster can reach. */
+/**
+ * @check Part of a load balancer's address pool is in no subnet on the nodes' segments, and neither BGP nor a route
+ * leads to it. Clients outside the cluster cannot reach a Service that gets such an address. This happens, for example,
+ * if the nodes move to `10.20.0.0/24` and the pool stays in `10.10.0.0/24`. It also happens if the pool is in the
+ * nodes' subnet, but outside the smaller one of their gateway.
+ *
+ * The finding is only a warning for IPv6 or public addresses, or if the pool comes from a file that may not be
+ * deployed.
+ *
+ * **Fix:** Move the pool, correct the prefix length, or add the router's route to the fleet file.
+ */
 export const poolOutsideSubnets = defineRule({
   name: "pool-outside-subnets",
   families: FAMILIES,

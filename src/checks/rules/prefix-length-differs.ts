@@ -7,7 +7,13 @@ import { addressesOf, isOfDelegation, type PlacedAddress } from "../facts/topolo
 import { fewLines } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
-/** Addresses whose prefix length differs from that of most neighbours in their network. */
+/**
+ * @check Hosts in one network use different prefix lengths, which causes asymmetric paths or lost replies. For example,
+ * `10.0.1.5/16` takes `10.0.2.5/24` for a neighbour, but that host needs a gateway to reply. The check reports the
+ * hosts that differ from the most common length (the longer wins a tie), and ignores /32.
+ *
+ * **Fix:** Use one length. Run `pointsman plan` first to see what would break.
+ */
 export const prefixLengthDiffers = defineRule({
   name: "prefix-length-differs",
   families: FAMILIES,

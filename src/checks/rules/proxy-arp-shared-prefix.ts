@@ -5,7 +5,13 @@ import { addressesOf, allAddresses, type PlacedAddress } from "../facts/topology
 import { fewLines } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
-/** Hosts that answer ARP for addresses inside their neighbours' own prefix. */
+/**
+ * @check A host with `proxy_arp` answers for addresses in its neighbours' subnet and attracts their traffic. It is an
+ * error if the address's real owner receives the ARP request too, otherwise a warning.
+ *
+ * **Fix:** Bridge the segments or route between separate subnets, then turn off `proxy_arp`. If you need the proxy,
+ * limit it with /32 routes.
+ */
 export const proxyArpSharedPrefix = defineRule({
   name: "proxy-arp-shared-prefix",
   harm: "breaks",

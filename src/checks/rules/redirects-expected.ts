@@ -4,7 +4,17 @@ import { topologyOf } from "#simulate/dataplane/index.js";
 import { fewLines } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
-/** Hosts that will send ICMP redirects. */
+/**
+ * @check A host forwards packets back out of their incoming interface with `send_redirects` enabled. It therefore sends
+ * ICMP redirects, which tell the senders to use another next hop. Senders cache a redirect for 300 seconds, even if
+ * their routes change.
+ *
+ * **Fix:** Give the senders a direct route, or turn off `send_redirects` for `all` and the interface. Then run
+ * `ip route flush cache` on the senders.
+ *
+ * A router that is listed as a [device](fleet.md#device) and whose hosts all have /32 or /128 addresses is not
+ * reported: it stands for a routed network, as in a cloud.
+ */
 export const redirectsExpected = defineRule({
   name: "redirects-expected",
   families: FAMILIES,

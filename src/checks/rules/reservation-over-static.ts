@@ -3,7 +3,14 @@ import { formatIp } from "#model/ip/index.js";
 import { topologyOf } from "#simulate/dataplane/index.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
-/** A DHCP server that reserves the address of a host for another machine. */
+/**
+ * @check A DHCP server reserves the address of a host for a machine with another name and MAC address, so both would
+ * answer for it. It is only a warning if the host's MAC address is not known, but `plan` refuses to add such a
+ * reservation even then.
+ *
+ * **Fix:** Reserve an unused address. If the reservation is for that host, give it the host's name, or state `macs` in
+ * the fleet file.
+ */
 export const reservationOverStatic = defineRule({
   name: "reservation-over-static",
   title: "A host's address is reserved for another machine",

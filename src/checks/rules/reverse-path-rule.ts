@@ -4,7 +4,13 @@ import { type FailedFlow, failedFlows, flowLine, severityOfLoss } from "../facts
 import { fewLines } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
-/** Flows dropped by a firewall's reverse path test. */
+/**
+ * @check A firewall rule (`-m rpfilter` or `fib saddr . iif oif`) drops packets whose reply would use a different
+ * interface. NixOS has one by default, regardless of the `rp_filter` sysctl. Severities match
+ * [`black-hole`](#black-hole).
+ *
+ * **Fix:** Make the paths symmetric, or make the rule loose.
+ */
 export const reversePathRule = defineRule({
   name: "reverse-path-rule",
   harm: "breaks",

@@ -26,7 +26,13 @@ import { privateAddresses } from "../facts/private-links.js";
 import { allAddresses } from "../facts/topology.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
-/** Routes into a pod network or a VPN that take the traffic for hosts outside it. */
+/**
+ * @check A host's best route to another host or to a gateway leads to the wrong place. It is an error if the route
+ * leads into the pod network, as when the CNI's pool `192.168.0.0/16` includes your LAN. It is a warning if the route
+ * leads into a VPN although both machines are on the same LAN.
+ *
+ * **Fix:** Move the CNI's pool, or exclude the LAN from the VPN's routes.
+ */
 export const routeCapturesHost = defineRule({
   name: "route-captures-host",
   families: FAMILIES,

@@ -11,7 +11,13 @@ import { wordsOf } from "../findings/words.js";
 /** The protocols set by manual commands and configuration files. Any other belongs to a program that restores the route itself. */
 const BY_HAND: ReadonlySet<string> = new Set(["boot", "static"]);
 
-/** Live routes that exist only because of the host's history. */
+/**
+ * @check A live route will disappear at the next reboot or link flap. Its gateway is no longer on-link (error), or it
+ * is not in the config files (warning). Routes from the kernel, DHCP, routing daemons and flannel are ignored.
+ *
+ * **Fix:** Add a valid route to the config files. If the files have another next hop for that destination, the finding
+ * names the line: correct it before the host loads it.
+ */
 export const routeNotFromColdBoot = defineRule({
   name: "route-not-from-cold-boot",
   families: FAMILIES,

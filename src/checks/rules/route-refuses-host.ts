@@ -10,7 +10,13 @@ import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 /** Route types that end a packet; ip-route(8). */
 const REFUSING: ReadonlySet<string> = new Set(["blackhole", "unreachable", "prohibit"]);
 
-/** Routes that drop packets for hosts of the fleet. */
+/**
+ * @check The best route to another host is `blackhole`, `unreachable` or `prohibit`. It is only a note if the config
+ * files set it. Pod, tunnel and private bridge addresses are ignored.
+ *
+ * **Fix:** Correct the pool or network in the daemon that added the route; if you only delete the route, the daemon
+ * adds it again. If the route is intended, add it to the config files.
+ */
 export const routeRefusesHost = defineRule({
   name: "route-refuses-host",
   families: FAMILIES,

@@ -3,7 +3,14 @@ import { type FailedFlow, failedFlows, flowLine, severityOfLoss } from "../facts
 import { fewLines, partsOfFlows } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
-/** Flows that source validation drops. */
+/**
+ * @check The kernel's reverse-path filter drops packets. With `rp_filter=1` (strict), it drops a packet if the route
+ * back to the sender uses a different interface than the packet arrived on. With `rp_filter=2` (loose), it does so only
+ * if there is no route back. The kernel uses the higher of the values for `all` and for the interface. Severities match
+ * [`black-hole`](#black-hole).
+ *
+ * **Fix:** Make the paths symmetric, or set `rp_filter=2` on hosts with several interfaces.
+ */
 export const rpFilterDrop = defineRule({
   name: "rp-filter-drop",
   harm: "breaks",

@@ -26,7 +26,17 @@ import { compileHost, lookupRoute, matchesRule } from "#simulate/dataplane/index
 import { clustersOf, type MemberView } from "../facts/cluster-view.js";
 import { defineRule, type Found } from "../findings/rule.js";
 
-/** A policy rule that keeps packets for pods away from the CNI's routes. It needs no model of the CNI. */
+/**
+ * @check A node's policy rule comes before the table `main`, and rejects packets for pods or finds another route for
+ * them. The CNI's routes are then never used. For example, with `from 10.0.0.11 lookup 100` and only a default route in
+ * table 100, the node's replies to pods go to the gateway. The check needs only the cluster's `podCidr`, so it works
+ * with any CNI. It tries the node's own connections, its replies from the node address, and packets between pods.
+ *
+ * It is only a warning if the rule covers just a part of the pod network, or if the node has the bridge `cni0`, whose
+ * flows are simulated. A table with its own routes into the pod network is not reported.
+ *
+ * **Fix:** Remove the rule, or put `to POD-CIDR lookup main` before it.
+ */
 export const ruleCapturesPods = defineRule({
   name: "rule-captures-pods",
   families: FAMILIES,

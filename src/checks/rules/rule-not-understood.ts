@@ -6,7 +6,12 @@ import { flowLine } from "../facts/flow-cause.js";
 import { fewLines } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Finding, type Found } from "../findings/rule.js";
 
-/** Rules and programs of unknown effect on which the outcome of a flow depends. */
+/**
+ * @check An unsupported firewall rule or eBPF program makes the result of a ping or cluster connection `unknown`. Rules
+ * that affect no such flow are not reported.
+ *
+ * **Fix:** Measure the flows with `pointsman verify`.
+ */
 export const ruleNotUnderstood = defineRule({
   name: "rule-not-understood",
   families: FAMILIES,

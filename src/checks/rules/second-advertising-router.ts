@@ -3,7 +3,18 @@ import { type Advertiser, buildAdvertisersOn } from "../facts/advertisers.js";
 import { fewLines } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
-/** Segments on which more than one router sends advertisements. */
+/**
+ * @check Several routers send IPv6 router advertisements on one segment. Hosts take addresses, DNS servers and default
+ * routes from all of them. The usual cause is an OpenWrt access point: `ignore` only turns off DHCPv4, and `ra hybrid`
+ * without a `master` means `server`.
+ *
+ * The check reads odhcpd's `ra`, networkd's `IPv6SendRA=`, NetworkManager's `shared` and NixOS's `services.radvd`. It
+ * also finds routers outside the fleet, by the default routes that hosts have learnt from them. The finding is only a
+ * note if all advertisers have the role `router`, since they may be a redundant pair, or if at most one offers a
+ * default route (the others have a router lifetime of 0).
+ *
+ * **Fix:** Turn advertisements off on all but one. On OpenWrt, set `ra` and `dhcpv6` to `disabled`.
+ */
 export const secondAdvertisingRouter = defineRule({
   name: "second-advertising-router",
   title: "Two routers send IPv6 advertisements on one segment",

@@ -4,7 +4,20 @@ import { SHARED_FLAGS, type SharedFlag } from "../facts/shared-flags.js";
 import { fewLines } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
-/** Servers whose files differ in a flag that k3s requires to match. Live state is ignored, because it differs while a plan runs. */
+/**
+ * Live state is ignored, because it differs while a plan runs.
+ *
+ * @check Servers have different values for a cluster-wide flag. A new server then fails to join, and an existing one
+ * passes its own value to agents.
+ *
+ * The check compares `flannel-backend`, `cluster-cidr`, `service-cidr`, `cluster-dns`, `cluster-domain`,
+ * `egress-selector-mode`, `disable-cloud-controller`, `disable-network-policy`, `flannel-external-ip`,
+ * `flannel-ipv6-masq` and `disable: servicelb`. It reads config files only. A server whose files omit a flag is taken
+ * to use the k3s default. But if the other server's value matches the fleet file, the finding is only a warning,
+ * because the omitted flag may be on a command line that was not read.
+ *
+ * **Fix:** Set the same value on every server in one change. If the k3s unit sets it, add the unit to the fleet file.
+ */
 export const serversDisagree = defineRule({
   name: "servers-disagree",
   title: "Servers disagree on a cluster-wide flag",

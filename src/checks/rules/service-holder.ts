@@ -8,7 +8,20 @@ const EVIDENCE = {
   status: "MetalLB's ServiceL2Status",
 };
 
-/** Only a warning, because the snapshot may have been taken during a failover. The target of a change has no election yet. */
+/**
+ * The target of a change has no election yet.
+ *
+ * @check A LoadBalancer Service in layer 2 has a ready endpoint and no node announces its address, or several nodes do.
+ * Clients with an old ARP entry may not notice yet. This is a warning, because a snapshot can be taken during a
+ * failover.
+ *
+ * For kube-vip, the check looks at the nodes' addresses. For MetalLB 0.14.6 and later, it reads the ServiceL2Status,
+ * and whether that node has an interface on which MetalLB may answer. Two speakers that both answer usually share one
+ * status, so only [`diagnose`](diagnose.md), which sends ARP requests, finds those reliably.
+ *
+ * **Fix:** Add the node's interface to the L2Advertisement, or allow port 7946 between MetalLB's speakers. Otherwise
+ * read the Service's events and the load balancer's logs.
+ */
 export const serviceHolder = defineRule({
   name: "service-holder",
   harm: "breaks",

@@ -14,7 +14,13 @@ import { type ClusterView, clustersOf, endpointOf, type MemberView } from "../fa
 import { fewLines } from "../findings/evidence.js";
 import { type Advice, type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
-/** Clusters of several servers whose members all depend on the address of one of them. */
+/**
+ * @check The cluster has several servers, but all other nodes join through the address of one of them. While that
+ * server is down, a restarted node cannot rejoin.
+ *
+ * **Fix:** Add a [virtual IP](cluster.md#control-plane). Pointing nodes at different servers helps less, but also
+ * passes the check.
+ */
 export const singleControlPlaneEndpoint = defineRule({
   name: "single-control-plane-endpoint",
   title: "All nodes join through one server",

@@ -5,7 +5,15 @@ import { tunnelsOf } from "../facts/node-candidates.js";
 import { fewLines } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
-/** Addresses in k3s settings that the host does not have. Other rules cover the IPv4 addresses of `node-ip` and `server`. */
+/**
+ * Other rules cover the IPv4 addresses of `node-ip` and `server`.
+ *
+ * @check A flag of k3s or RKE2 uses an address that the host lacks. It is an error for `bind-address` or an IPv6
+ * `node-ip`. It is a warning for IPv6 in `node-external-ip`, `advertise-address` or `server`, because such an address
+ * may belong to a load balancer. IPv6 is only checked on hosts with static addresses and no DHCPv6 or SLAAC.
+ *
+ * **Fix:** Add the new address, change the flag, restart k3s, then remove the old address.
+ */
 export const statedAddressMissing = defineRule({
   name: "stated-address-missing",
   title: "A node's flag uses a missing address",

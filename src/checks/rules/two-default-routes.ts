@@ -4,7 +4,13 @@ import { routeText } from "../facts/next-hop.js";
 import { type BootRefusal, isSecondDefault, refusalsOf, refusedRoute } from "../facts/refusals.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
-/** More than one default route where only one can be in use. */
+/**
+ * @check Two default routes have the same table and metric, so the gateway depends on boot order. It is an error if the
+ * kernel rejects the second route, and that stops the host's network setup at boot. The check also adds a note for a
+ * default route in the table `default` that is never used because the table `main` has one too.
+ *
+ * **Fix:** Keep one route, or give the fallback a higher metric.
+ */
 export const twoDefaultRoutes = defineRule({
   name: "two-default-routes",
   title: "Two default routes have the same metric",

@@ -6,7 +6,12 @@ import { addressesOf } from "../facts/topology.js";
 import { fewLines } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
-/** Several hosts lease addresses on one segment. */
+/**
+ * @check Several hosts serve DHCP on one segment. Clients accept the first offer, and may get a wrong gateway or a
+ * duplicate address.
+ *
+ * **Fix:** Disable DHCP on all but the router, unless the servers share their leases.
+ */
 export const twoDhcpServers = defineRule({
   name: "two-dhcp-servers",
   title: "Two DHCP servers share a segment",

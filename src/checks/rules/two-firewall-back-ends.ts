@@ -4,7 +4,12 @@ import { quotedAnd } from "#model/text/index.js";
 import { fewLines } from "../findings/evidence.js";
 import { defineRule, type Found } from "../findings/rule.js";
 
-/** Hosts with rules in iptables-legacy and in nftables. */
+/**
+ * @check A host has rules or a drop policy in both iptables-legacy and nftables. Packets must pass both, but
+ * `iptables -L` shows only one. Empty tables are ignored.
+ *
+ * **Fix:** Make all programs use one backend, then flush the other or reboot.
+ */
 export const twoFirewallBackEnds = defineRule({
   name: "two-firewall-back-ends",
   families: FAMILIES,

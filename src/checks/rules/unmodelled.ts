@@ -4,7 +4,12 @@ import { fewQuoted } from "#model/text/index.js";
 import { hostOf } from "../facts/refusals.js";
 import { type CheckInput, defineRule, type Found, foundOfIssue } from "../findings/rule.js";
 
-/** Everything that was read and whose effect is not known. */
+/**
+ * @check Pointsman [cannot simulate](limits.md) part of the input, such as a tunnel or a missing snapshot file. Results
+ * that depend on it are `unknown`.
+ *
+ * **Fix:** Collect the missing file, or test the affected traffic yourself.
+ */
 export const unmodelled = defineRule({
   name: "unmodelled",
   families: FAMILIES,

@@ -4,7 +4,12 @@ import { hostOf } from "../facts/refusals.js";
 import { defineRule, type Found, foundOfIssue } from "../findings/rule.js";
 import { LOST_NAME } from "./nic-renamed-at-boot.js";
 
-/** Issues from the file readers, other than unmodelled features. */
+/**
+ * @check Part of a file is unreadable (error) or probably a mistake (warning). Other findings only cover what could be
+ * read. Debian's stock `source /etc/network/interfaces.d/*` with no matching files is a note.
+ *
+ * **Fix:** Correct the reported line.
+ */
 export const unreadableInput = defineRule({
   name: "unreadable-input",
   harm: "breaks",

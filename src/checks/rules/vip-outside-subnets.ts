@@ -8,7 +8,16 @@ import { allAddresses } from "../facts/topology.js";
 import { fewLines } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
-/** A virtual IP that no packet can reach, usually because the servers have left its subnet. */
+/**
+ * @check A cluster's `vip` is in no subnet on the servers' segments, and neither BGP nor a route leads to it, so
+ * clients cannot reach it. This is only a warning if the address may belong to a load balancer behind the router.
+ *
+ * The same goes for the address of a Service that kube-vip announces without a pool, and for an address that is in the
+ * servers' subnet, but outside the smaller one of their gateway.
+ *
+ * **Fix:** [Move it](cluster.md#control-plane), correct the prefix length, or add the device that serves it to the
+ * fleet file.
+ */
 export const vipOutsideSubnets = defineRule({
   name: "vip-outside-subnets",
   families: FAMILIES,

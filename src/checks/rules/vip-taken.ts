@@ -6,7 +6,17 @@ import { isStatic, movingAddressesOf, requestedAddressesOf } from "../facts/movi
 import { allAddresses, type PlacedAddress } from "../facts/topology.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
-/** A static address that other hosts pass around among themselves. */
+/**
+ * @check A host has a static address that other hosts on its segment announce: a cluster's `vip`, an address of
+ * keepalived or kube-vip, or that of a Service. For addresses in pools, see
+ * [pool-covers-address](#pool-covers-address).
+ *
+ * `plan` refuses a change that gives a host such an address. If that host is a new proxy for the cluster, pass
+ * `--accept vip-taken:HOST`. A host that had the address before the change is reported only if keepalived or kube-vip
+ * is known to announce it from other hosts.
+ *
+ * **Fix:** Give the host an unused address.
+ */
 export const vipTaken = defineRule({
   name: "vip-taken",
   families: FAMILIES,

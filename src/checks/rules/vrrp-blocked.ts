@@ -5,7 +5,24 @@ import { findVrrpDrops, type VrrpDrop } from "../facts/vrrp-drops.js";
 import { fewLines } from "../findings/evidence.js";
 import { defineRule, type Found } from "../findings/rule.js";
 
-/** Firewall rules between the hosts that share a virtual address. */
+/**
+ * @check A firewall drops the VRRP advertisements between hosts that share a virtual address. A host that receives no
+ * advertisements becomes master too, so two hosts hold the address. `plan` refuses rules that would do this, and a
+ * guarded run stops at the first host that loads them.
+ *
+ * The peers come from `etc/keepalived` in a host's directory, from the snapshot, from NixOS's `services.keepalived`, or
+ * from a change file's `vip`. Instances with AH, a virtual MAC address or another multicast group are not checked.
+ *
+ * **Fix:** Allow IP protocol 112 from the other peers:
+ *
+ * | Firewall | Rule |
+ * |---|---|
+ * | ufw | `ufw allow from PEER`, or `-A ufw-before-input -p 112 -j ACCEPT` in `before.rules` |
+ * | nftables | `meta l4proto 112 accept` |
+ * | iptables | `-A INPUT -p 112 -j ACCEPT` |
+ * | firewalld | `firewall-cmd --permanent --add-protocol=vrrp` |
+ * | NixOS | `services.keepalived.openFirewall = true;` |
+ */
 export const vrrpBlocked = defineRule({
   name: "vrrp-blocked",
   harm: "breaks",

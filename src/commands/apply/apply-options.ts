@@ -36,15 +36,18 @@ export interface ApplyOptions extends WatchOptions, TimeOptions {
   readonly guarded?: true;
 }
 
-/** Adds these options to a command. */
+/** Adds these options to a command. Those of an ordinary run come first, and must fit the first screen of its help. */
 export function addApplyOptions(command: Command): Command {
   command
-    .option("-y, --yes", "do not ask for confirmation; this accepts no objection")
-    .option(
-      "--guarded",
-      "allow a guarded plan with --yes: try what cannot be proved on one host first, under the rollback timer",
-    )
     .option("--check", "only run the pre-flight checks, and change nothing; exits 0 if the run could start")
+    .option("-y, --yes", "do not ask; this accepts no objection")
+    .option("--guarded", "with --yes, allow steps that cannot be proved; they go to one host first")
+    .option(
+      "--accept <name>",
+      "accept one thing that stopped the run, by the name that the stop printed",
+      gather,
+    )
+    .optionsGroup("When the run may start:")
     .option("--digest <sha256>", "apply only if the plan has this digest and matches the checkout")
     .option(
       "--window <window>",
@@ -69,11 +72,6 @@ export function addApplyOptions(command: Command): Command {
     )
     .option("--all-pairs", "test all pairs of hosts (default: a sample above 16 hosts)")
     .option("--skip-check <name>", "turn off a test that sends traffic or needs root", gather)
-    .option(
-      "--accept <name>",
-      "accept one thing that stopped the run, by the name that the stop printed",
-      gather,
-    )
     .optionsGroup("What is written to the hosts:")
     .addOption(
       new Option(

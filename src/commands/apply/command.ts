@@ -15,16 +15,18 @@ export function registerApply(program: Command, context: CommandContext): void {
     .argument("[plan]", "a saved plan")
     .summary("make a change or apply a saved plan; roll back on failure")
     .description(
-      "Without a saved plan, reads the hosts, plans what makes them match your checkout, shows the plan and asks. With --change, it makes that change instead, and afterwards updates your config files. Starts a rollback timer on each host, applies the change and tests connectivity. Only then does it confirm the change. On failure it rolls back; a host that is cut off rolls back by itself. Exits 0 only if every host has the change.",
+      "Shows the plan and asks. Then it changes the hosts under a rollback timer, tests connectivity, and confirms the change or rolls it back. A host that is cut off rolls back by itself. Without --change or a saved plan, it makes the hosts match your checkout. Exits 0 only if every host has the change.",
     );
-  const { desired, current, choices, output, strict } = buildPlanOptions();
-  // `--guarded` is also for a saved plan.
-  const planning = [...desired, ...current, ...choices, ...output, ...strict].filter(
-    ({ long }) => long !== "--guarded" && long !== "--no-refresh",
-  );
-  // It is the default here.
-  planning.find(({ long }) => long === "--refresh")?.hideHelp();
-  addOptions(addApplyOptions(command).optionsGroup("Without a saved plan, as for `plan`:"), planning)
+  const { change, usual, desired, current, choices, output, strict } = buildPlanOptions();
+  addApplyOptions(addOptions(command, change));
+  const planning = [
+    ...change,
+    ...addPlanning(command, "the desired network, instead of --change", desired),
+    ...addPlanning(command, "the current network", current),
+    ...addPlanning(command, "what the plan may do", [...choices, ...strict]),
+    ...addPlanning(command, "the output of planning", [...usual, ...output]),
+  ];
+  command
     .addHelpText("after", EXAMPLES)
     .action((path: string | undefined, options: ApplyOptions & PlanOptions) => {
       checkInputs(
@@ -35,6 +37,15 @@ export function registerApply(program: Command, context: CommandContext): void {
       checkTerminal(path, options, context);
       return path === undefined ? applyChange(options, context) : applySaved(path, options, context);
     });
+}
+
+/** Adds a group of the options of `plan`, and returns those that it has added. */
+function addPlanning(command: Command, subject: string, options: readonly Option[]): readonly Option[] {
+  // `apply` has its own `--guarded`, which is also for a saved plan, and always reads the hosts.
+  const added = options.filter(({ long }) => long !== "--guarded" && long !== "--no-refresh");
+  added.find(({ long }) => long === "--refresh")?.hideHelp();
+  addOptions(command.optionsGroup(`Without a saved plan, ${subject}:`), added);
+  return added;
 }
 
 function checkInputs(

@@ -6,7 +6,12 @@ import type { Network } from "#simulate/boot/index.js";
 /** The inputs in which a check can find an error. Only plans look at the others. */
 const CHECKED: ReadonlySet<NotRead["input"]> = new Set(["tunnel", "pools", "pod-network", "vrrp"]);
 
-/** The hosts without a result, and the inputs that may hide an error, unless the fleet file accepts them. */
+/**
+ * The hosts without a result, and the inputs that may hide an error, unless the fleet file accepts them.
+ *
+ * @accept `no-result:HOST`: `check` has no result for this host, and exits 8. Only `accept` in the fleet file takes
+ * this name.
+ */
 export function findUnchecked({ snapshot, issues, fleet }: Network): readonly Unchecked[] {
   // Only its owner can read a workstation, and a nightly job must not fail for that.
   const workstation = fleet?.hosts.find(({ isWorkstation }) => isWorkstation)?.id;

@@ -20,7 +20,8 @@ afterAll(() => rmSync(home, { recursive: true, force: true }));
 describe("Completion", () => {
   it.each([
     ["re", "review report rehearse resume"],
-    ["docs lost-", "lost-quorum"],
+    ["docs lost-q", "lost-quorum"],
+    ["docs the-login-is", "the-login-is-refused"],
     ["lab l", "list loss"],
     ["plan --to", "--to --to-fleet --to-snapshot"],
     ["plan --helpers ", "auto none"],

@@ -1,9 +1,8 @@
 import type { Command, Option } from "commander";
 import { listRuns } from "#apply/prepare/index.js";
-import { TOPICS } from "#model/index.js";
 import { stateFolder } from "#output/terminal/index.js";
 import { FLEET_FILE, loadFleet } from "#workspace/index.js";
-import { listPages } from "../docs/manual.js";
+import { listTopics } from "../docs/manual.js";
 
 /** Shells insert a completion unquoted, so it must contain no special characters. */
 const PLAIN = /^[\w./-]+$/;
@@ -33,7 +32,7 @@ function proposeAfter(command: Command, words: readonly string[]): readonly stri
 
 function namesFor(wanted: string, words: readonly string[]): readonly string[] {
   const given = (option: string): string | undefined => words.find((_, at) => words[at - 1] === option);
-  if (wanted === "topic") return [...listPages(), ...TOPICS];
+  if (wanted === "topic") return listTopics();
   if (wanted === "run") return listRuns(given("--state") ?? stateFolder({}), null).map(({ runId }) => runId);
   if (!["from", "to", "host", "--hosts", "--operator"].includes(wanted)) return [];
   const loaded = loadFleet(given("--fleet") ?? FLEET_FILE);

@@ -1,7 +1,7 @@
 import type { Command } from "commander";
 import { type CommandContext, orFail } from "#output/terminal/index.js";
 import { readManual } from "./manual.js";
-import { renderExcerpt } from "./render-excerpt.js";
+import { renderExcerpts } from "./render-excerpt.js";
 
 /** Adds the `docs` command. */
 export function registerDocs(program: Command, context: CommandContext): void {
@@ -9,11 +9,14 @@ export function registerDocs(program: Command, context: CommandContext): void {
     .command("docs")
     .summary("print a page of the manual, or explain an error")
     .description("Prints a part of the manual that is installed with this version.")
-    .argument("[topic]", "a page, a check, or the topic in a message's `See:` line (default: the contents)")
-    .argument("[section]", "one heading of that page, in lower case and with hyphens")
+    .argument(
+      "[topic]",
+      "a page, or a section such as a check or the topic of a `See:` line (default: the contents)",
+    )
+    .argument("[section]", "one heading of that page or section, in lower case and with hyphens")
     .addHelpText("after", EXAMPLES)
     .action((topic?: string, section?: string) =>
-      context.print(renderExcerpt(orFail(readManual(topic, section)), context.style)),
+      context.print(renderExcerpts(orFail(readManual(topic, section)), context.style)),
     );
 }
 

@@ -1,4 +1,4 @@
-import { dirname, join } from "node:path";
+import { join } from "node:path";
 import { packagePath } from "#disk/index.js";
 import { breakLines } from "#model/text/index.js";
 import type { TextStyle } from "#output/results/index.js";
@@ -9,8 +9,15 @@ const LINK = /!?\[([^[\]]+)\]\(([^)\s]+)\)/g;
 /** A line break that no item of a list follows. */
 const SOFT_BREAK = /\n(?! *(?:-|\d+\.) ) */g;
 
-/** A part of the manual for a terminal. Each link becomes a footnote with the command that follows it. Code stays as it is. */
-export function renderExcerpt({ page, blocks }: ManualExcerpt, style: TextStyle): string {
+/** Parts of the manual for a terminal. If there are several, each says which page it is from. */
+export function renderExcerpts(excerpts: readonly ManualExcerpt[], style: TextStyle): string {
+  const origin = ({ page }: ManualExcerpt): string =>
+    excerpts.length > 1 ? `From \`pointsman docs ${page}\`:\n\n` : "";
+  return excerpts.map((excerpt) => origin(excerpt) + renderExcerpt(excerpt, style)).join("\n");
+}
+
+/** Each link becomes a footnote with the command that follows it. Code stays as it is. */
+function renderExcerpt({ page, blocks }: ManualExcerpt, style: TextStyle): string {
   const targets: string[] = [];
   const numberLink = (_: string, label: string, target: string): string => {
     if (!targets.includes(target)) targets.push(target);
@@ -34,7 +41,7 @@ function layOut(block: string, style: TextStyle): string {
 function describeTarget(page: string, target: string): string {
   if (URL.canParse(target)) return target;
   const [file = "", section = ""] = target.split("#");
-  const path = file === "" ? `${page}.md` : join(dirname(page), file);
+  const path = file === "" ? `${page}.md` : file;
   if (path.startsWith("..") || !path.endsWith(".md")) return packagePath(join("docs", path));
-  return `pointsman docs ${path.replace(/(?:\/README)?\.md$/, "")} ${section}`.trimEnd();
+  return `pointsman docs ${path.slice(0, -".md".length)} ${section}`.trimEnd();
 }

@@ -12,21 +12,22 @@ interface PlanCommandOptions extends PlanOptions {
 
 /** Adds the `plan` command. */
 export function registerPlan(program: Command, context: CommandContext): void {
-  const { current, desired, choices, output, strict } = buildPlanOptions();
+  const { change, usual, current, desired, choices, output, strict } = buildPlanOptions();
   const command = program
     .command("plan")
     .summary("plan a change, and prove every intermediate state safe")
     .description(DESCRIPTION);
-  addOptions(
-    command.optionsGroup("The current network:").option("--fleet <file>", "the fleet file"),
-    current,
-  );
-  addOptions(command.optionsGroup("The desired network:"), desired);
-  addOptions(command.optionsGroup("What the plan may do:"), choices).option(
+  addOptions(command, [...change, ...usual]).option(
     "--accept <name>",
     "waive one objection or loss for this plan, by the name that was printed (repeatable)",
     gather,
   );
+  addOptions(
+    command.optionsGroup("The current network:").option("--fleet <file>", "the fleet file"),
+    current,
+  );
+  addOptions(command.optionsGroup("The desired network, instead of --change:"), desired);
+  addOptions(command.optionsGroup("What the plan may do:"), choices);
   addOptions(command.optionsGroup("Output:"), output).option(
     "--json",
     "print the plan file, or why there is none, as JSON",

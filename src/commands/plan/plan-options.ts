@@ -20,9 +20,15 @@ export interface PlanOptions extends ChangeOptions, ReachOptions {
 
 /** New instances of those options, by topic. Each command adds `--fleet` and `--json` itself. */
 export function buildPlanOptions(): Readonly<
-  Record<"current" | "desired" | "choices" | "output" | "strict", readonly Option[]>
+  Record<"change" | "usual" | "current" | "desired" | "choices" | "output" | "strict", readonly Option[]>
 > {
   return {
+    change: [new Option("--change <file>", "the change to make, as a change file")],
+    usual: [
+      new Option("-o, --output <file>", "write the plan file"),
+      new Option("--verbose", "also show the diff, rollback commands, proof details and existing findings"),
+      new Option("--guarded", "try what cannot be proved on one host first, under the rollback timer"),
+    ],
     current: [
       ...refreshOptions(),
       new Option("--measure", "when the hosts are read, also run `verify` and plan with its results")
@@ -36,7 +42,6 @@ export function buildPlanOptions(): Readonly<
       noNixOption(),
     ],
     desired: [
-      new Option("--change <file>", "a change file, instead of --to"),
       new Option("--to <dir|git:rev>", "the desired config files"),
       new Option("--to-fleet <file>", "the desired fleet file, if the cabling changes"),
       new Option(
@@ -46,7 +51,7 @@ export function buildPlanOptions(): Readonly<
       new Option("--to-snapshot <dir>", "the desired network, as a snapshot directory"),
       new Option(
         "--load <hosts...>",
-        "instead of --to: load the settings that these hosts' config files contain, but that are not active",
+        "load the settings that these hosts' config files contain, but that are not active",
       ).conflicts(["change", "from", "to", "toFleet", "ownFleets", "toSnapshot"]),
     ],
     choices: [
@@ -59,15 +64,12 @@ export function buildPlanOptions(): Readonly<
       )
         .choices(["auto", "none"])
         .default("auto"),
-      new Option("--guarded", "try what cannot be proved on one host first, under the rollback timer"),
       new Option(
         "--leave-out <host>",
         "change the other hosts without one that is down (repeatable)",
       ).argParser(gather),
     ],
     output: [
-      new Option("-o, --output <file>", "write the plan file"),
-      new Option("--verbose", "also show the diff, rollback commands, proof details and existing findings"),
       new Option("--runbook <file>", "write the plan as a Markdown runbook, to follow by hand"),
       new Option(
         "--witness-script <file>",

@@ -53,7 +53,9 @@ export function registerResume(program: Command, context: CommandContext): void 
 
 /** Adds the options shared by `resume` and `rollback`. */
 export function addContinueOptions(command: Command): Command {
-  command.option("--repair-journal", "remove an incomplete last line from the journal");
+  command
+    .optionsGroup("Hosts and journals:")
+    .option("--repair-journal", "remove an incomplete last line from the journal");
   return addTimeOptions(addWatchOptions(command), "begun");
 }
 

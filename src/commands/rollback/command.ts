@@ -18,18 +18,26 @@ export function registerRollback(program: Command, context: CommandContext): voi
     .description(
       "Shows what it will change, and asks. Then it rolls back every phase in reverse order, restores the config files, and tests connectivity. The rollback of a finished run is first tested against the live state, and a timer undoes a step that costs a login. Exits 0 if every host is restored.",
     )
+    .option("-y, --yes", "do not ask for confirmation")
     .option(
       "--accept <name>",
       "accept one thing that stopped the rollback, by the name that the stop printed",
       gather,
     )
     .option("--force", "roll back without a timer, even if that harms what has come to depend on the run")
-    .option("--as-change", "change nothing, and print a change file that undoes the run")
-    .option("-y, --yes", "do not ask for confirmation");
-  addContinueOptions(command).action((run: string | undefined, options: RollbackOptions) =>
-    options.asChange === true ? printUndo(run, options, context) : runRollback(run, options, context),
-  );
+    .option("--as-change", "change nothing, and print a change file that undoes the run");
+  addContinueOptions(command)
+    .addHelpText("after", EXAMPLES)
+    .action((run: string | undefined, options: RollbackOptions) =>
+      options.asChange === true ? printUndo(run, options, context) : runRollback(run, options, context),
+    );
 }
+
+const EXAMPLES = `
+Examples:
+  pointsman rollback
+  pointsman rollback --yes
+  pointsman rollback --as-change`;
 
 async function runRollback(
   run: string | undefined,

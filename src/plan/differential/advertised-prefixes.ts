@@ -35,6 +35,9 @@ export function comparePrefixes(
 /**
  * Whether a host would send from a new prefix to another host that has no way back to it. It takes the source that shares the most bits
  * with the destination, and of equals the newest (RFC 6724, rule 8). The router's own addresses show which prefix others can reach.
+ *
+ * @accept `advertised-prefix:PREFIX`: A router advertises a prefix that a host cannot reply to. `--strict` also stops
+ * if the provider may not route it.
  */
 export function judgeNewSources(
   ends: NetworkEnds,

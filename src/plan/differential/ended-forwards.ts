@@ -97,6 +97,10 @@ function judgeListener({ before }: JudgedChange, use: ListenerUse, forward: Forw
     : describe(forward, "may-cut-off", `the program on \`${use.host}\` that listens`);
 }
 
+/**
+ * @accept `forward:HOST:PORT`: A port is no longer forwarded to a Service or a tunnel in use, as in
+ * `forward:gw:tcp-80`.
+ */
 function describe({ router, port, target }: Forward, effect: Harmed["effect"], victim: string): Harmed {
   const what = `${victim} at \`${formatIp(target)}\``;
   return {

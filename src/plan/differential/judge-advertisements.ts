@@ -13,7 +13,11 @@ type Router = AdvertisementUse["routers"][number];
 /** Stands for a router whose link-local address is not known. */
 const ANY_ROUTER = ipv6((0xfe80n << 112n) | 1n);
 
-/** Whether a host stops getting its advertisements, or makes other addresses from them. What it has learnt outlasts every gate. */
+/**
+ * Whether a host stops getting its advertisements, or makes other addresses from them. What it has learnt outlasts every gate.
+ *
+ * @accept `advertisements:HOST:INTERFACE`: The host no longer gets the router advertisements that it needs.
+ */
 export function judgeAdvertisements(change: JudgedChange): Judge<"advertisement"> {
   const { before, after, loadRules } = change;
   const worlds = new Map<"before" | "after", World>();
@@ -70,7 +74,11 @@ function findDrop(world: World, use: AdvertisementUse, { hosts }: Snapshot): str
 /** ff02::1:2; RFC 8415, 7.1. */
 const DHCP_SERVERS = ipv6((0xff02n << 112n) | 0x10002n);
 
-/** A client of DHCPv6 has only a UDP socket. It asks by multicast, so connection tracking does not expect the reply. */
+/**
+ * A client of DHCPv6 has only a UDP socket. It asks by multicast, so connection tracking does not expect the reply.
+ *
+ * @accept `dhcp-client:HOST:INTERFACE`: A firewall drops the messages of the host's DHCPv6 lease.
+ */
 function judgeLease(
   ends: NetworkEnds,
   use: AdvertisementUse,
@@ -127,7 +135,12 @@ function hasNewSender({ before, after }: NetworkEnds): boolean {
   );
 }
 
-/** Whoever is known to use the old address is a use of its own. */
+/**
+ * Whoever is known to use the old address is a use of its own.
+ *
+ * @accept `advertised-address:HOST:INTERFACE`: The host autoconfigures a different IPv6 address. Only `--strict` stops
+ * for this.
+ */
 function doubtIdentity(ends: NetworkEnds, { host, link, addresses }: AdvertisementUse): Harmed | null {
   const causes = (addresses.length > 0 ? addresses : [null]).flatMap(
     (ip) => findOtherIdentity(ends, host, link, ip) ?? [],

@@ -11,6 +11,9 @@ const WHAT = { router: "router", dns: "DNS server" } as const;
 /**
  * Whether a DHCP or DNS server sends its clients to the wrong place. An option counts as a host's own gateway does: it must lead to a
  * machine that the site knows. A record may well be for a new machine, unless its name is in use, or that of a host that stays where it is.
+ *
+ * @accept `dhcp-router:ADDRESS`: A DHCP server hands out a router that its clients cannot use.
+ * @accept `dhcp-dns:ADDRESS`: A DHCP server hands out a DNS server that its clients cannot use.
  */
 export function judgeAnswers(change: JudgedChange, uses: readonly Use[]): Judge<"answer"> {
   const { before, after } = change;

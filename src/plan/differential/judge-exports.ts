@@ -18,7 +18,11 @@ import { findArrival } from "./send.js";
 
 const NFS = { protocol: "tcp", number: 2049 } as const;
 
-/** Whether an edit of a server's `/etc/exports` shuts out a host that mounts from it. */
+/**
+ * Whether an edit of a server's `/etc/exports` shuts out a host that mounts from it.
+ *
+ * @accept `export:HOST:PATH`: `/etc/exports` no longer admits a host that mounts this path.
+ */
 export function judgeExports({ before, after, intent }: JudgedChange): Judge<"flow"> {
   const [oldSource, nextSource] = [buildFindSource(before), buildFindSource(after)];
   const judgeMounts = (host: HostId, ip: Ip, server: HostId): Harmed | null => {

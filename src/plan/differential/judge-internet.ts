@@ -13,6 +13,8 @@ import { explainHarm } from "./word-harms.js";
 /**
  * Whether a host, or a subnet with DHCP clients, certainly loses the internet. The planner protects that of the hosts, but only under the
  * present rules. A loss has the name of the host that changes.
+ *
+ * @accept `lost-internet:HOST`: This host cuts other hosts, or a subnet with DHCP clients, off from the internet.
  */
 export function judgeInternet({ losses, listRuled }: JudgedChange): (use: InternetUse) => readonly Harmed[] {
   const lost = losses.filter(

@@ -54,7 +54,11 @@ export function judgeLeases(change: JudgedChange): Judge<"lease"> {
   };
 }
 
-/** Whether a DHCP server stops serving hosts that go on asking, or leaves out the router or the DNS servers. */
+/**
+ * Whether a DHCP server stops serving hosts that go on asking, or leaves out the router or the DNS servers.
+ *
+ * @accept `dhcp-server:HOST:INTERFACE`: The clients of the DHCP server there are cut off from it.
+ */
 export function judgeOffers({ after: target }: JudgedChange): Judge<"offer"> {
   return ({ host, before, after, clients }) => {
     const { link } = before.own;
@@ -113,7 +117,11 @@ function findDrop(
   );
 }
 
-/** Whether dnsmasq stops answering queries on the link of a client. Its packets still arrive, so no simulated one shows that. */
+/**
+ * Whether dnsmasq stops answering queries on the link of a client. Its packets still arrive, so no simulated one shows that.
+ *
+ * @accept `dns-server:HOST:INTERFACE`: dnsmasq no longer answers the queries of its clients there.
+ */
 export function judgeQueries({ before, after }: JudgedChange): Judge<"flow"> {
   const left = [...after.snapshot.hosts.values()].flatMap((host) => {
     const [old, next] = [dnsmasqOf(before, host.id), dnsmasqOf(after, host.id)];

@@ -11,6 +11,7 @@ export function judgeLookup(use: LookupUse): Harmed | null {
   return use.name === undefined ? judgeSiteNames(use) : judgeHeldName(use, use.name);
 }
 
+/** @accept `dns-record:NAME`: A name in use no longer resolves, or points at an address that no known machine has. */
 function judgeHeldName(use: LookupUse, name: string): Harmed | null {
   const { before, after } = use;
   const [was, is] = [findAnswer(before, name), findAnswer(after, name)];
@@ -47,7 +48,12 @@ function explain({ after }: LookupUse, leaves: boolean, dropped: readonly string
     : `${nameFirst(after)} has no record for it afterwards`;
 }
 
-/** Programs and people use names that no file shows. */
+/**
+ * Programs and people use names that no file shows.
+ *
+ * @accept `local-names:HOST`: The host may no longer resolve the site's own names. Only `--strict` stops for this.
+ * @accept `search-domain:DOMAIN`: A search domain is dropped. Only `--strict` stops for this.
+ */
 function judgeSiteNames(use: LookupUse): Harmed | null {
   const { before, after, hosts, link, place } = use;
   const who = link === undefined ? fewQuoted(hosts) : `the DHCP clients on \`${use.host}:${link}\``;

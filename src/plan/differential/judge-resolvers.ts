@@ -40,7 +40,11 @@ export function judgeResolvers(change: JudgedChange): Judge<"resolver"> {
   };
 }
 
-/** `drop` names the rule; null if the queries arrive. */
+/**
+ * `drop` names the rule; null if the queries arrive.
+ *
+ * @accept `HOST-dns-ADDRESS`: The host gets a DNS server that cannot answer it.
+ */
 function describeSilence({ host, server, owner }: ResolverUse, drop: string | null): Omit<Harmed, "effect"> {
   const [address, { protocol, number }] = [formatIp(server.ip), dnsPortOf(server)];
   const cause = drop ?? `no program on \`${owner}\` listens on ${protocol}/${number} at that address`;

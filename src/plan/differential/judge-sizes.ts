@@ -32,6 +32,8 @@ const SMALL_PORTS: readonly number[] = [53, 67, 68, 123];
 /**
  * Whether a smaller MTU drops the large packets of a connection or mount between two hosts, silently and for good. TCP agrees on its
  * segment size once, and UDP not at all, so a sender learns only from its own interface and from a router's ICMP error.
+ *
+ * @accept `lowered-mtu:HOST`: A lower MTU makes connections, mounts or containers hang.
  */
 export function judgeSizes(change: JudgedChange): Judge<"flow"> {
   const { before, after, intent } = change;

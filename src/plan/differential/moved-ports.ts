@@ -31,6 +31,8 @@ interface Caller {
 /**
  * One caveat for each WireGuard port that moves or goes while something still leads to it: a port forward, a peer's `Endpoint`, a
  * connected peer, or a firewall that admits only that port. Simulated packets do not show it, because they arrive at a closed port too.
+ *
+ * @accept `moved-port:HOST:udp-PORT`: A WireGuard port changes that a port forward or a peer still uses.
  */
 export function findMovedPorts(change: JudgedChange): readonly Caveat[] {
   const { before, after, loadRules } = change;

@@ -19,6 +19,8 @@ import { isFreed, type JudgedChange } from "./judge.js";
 /**
  * One caveat for each address that a host gives up while the routes of others keep it as their next hop. Simulated packets do not show
  * that: they take an address that no host has for a router outside the fleet.
+ *
+ * @accept `next-hop:ADDRESS`: A host gives up an address that another host's routes keep as their next hop.
  */
 export function findOrphanedRoutes(change: JudgedChange): readonly Caveat[] {
   const { before, after, intent } = change;

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { ACTIVATION_TOOLS, ACTIVATION_VARIANTS } from "#model/index.js";
 import { fileDigest } from "./changed-file-schema.js";
-import type { Gap } from "./gaps.js";
+import type { FoundGap } from "./gaps.js";
 import { vrrpSchema } from "./vrrp-schema.js";
 
 const cidr = z.string().regex(/^(?:[\d.]+\/(?:[12]?\d|3[0-2])|[\da-f]*:[\da-f:.]+\/\d{1,3})$/);
@@ -136,4 +136,4 @@ export type ClusterObject = z.infer<typeof clusterObject>;
 export type GuardedStep = z.infer<typeof guardedStep>;
 
 /** Without `phase`, a gap begins with the first phase of its pass in which one of its hosts has a step, or else with the first of all. */
-export type GuardedGap = Omit<Gap, "phase"> & Pick<GuardedStep, "pass"> & { readonly phase?: number };
+export type GuardedGap = Omit<FoundGap, "phase"> & Pick<GuardedStep, "pass"> & { readonly phase?: number };

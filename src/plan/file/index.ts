@@ -18,7 +18,7 @@ export { comparePlanParts, type PartDifference, type PlanPart } from "./compare-
 export { buildCompareExpected } from "./compare-expected.js";
 export type { DownHost } from "./down-hosts.js";
 export { isFixedBy, type PlanFix } from "./fix-schema.js";
-export { type Gap, listGivenUp, NO_HOLDER } from "./gaps.js";
+export { type FoundGap, type Gap, type GapCause, listGivenUp, NO_HOLDER } from "./gaps.js";
 export type { ClusterObject, GuardedGap, GuardedStep } from "./guarded-schema.js";
 export {
   allGuardedStepsOf,

@@ -5,6 +5,8 @@ import { named, type PlanOutcome, refused } from "./plan-outcome.js";
 /**
  * Plans with the least disruptive strategy under which every k3s restart succeeds. If there is none, the first strategy's obstacle is
  * the one to fix, regardless of the others.
+ *
+ * @objection `failed-start`: k3s would not start at one of its restarts.
  */
 export function avoidFailedStarts(
   planBy: (strategies: readonly Strategy[]) => PlanOutcome,

@@ -50,7 +50,13 @@ export function findPlan(task: PlanTask): PlanOutcome {
   });
 }
 
-/** The same, without annotating the networks. If ownership is not noted, as in older plan files, every fact counts as the host's own. */
+/**
+ * The same, without annotating the networks. If ownership is not noted, as in older plan files, every fact counts as the host's own.
+ *
+ * @objection `unmovable-node`: A node of kubeadm cannot get its new address, or flannel's pod its new setting.
+ * @objection `other-cni`: The CNI changes from or to flannel, which is not supported.
+ * @objection `other-hosts`: The two states have different hosts. Plan with `--own-fleets` or `--to-fleet`.
+ */
 export function findToldPlan(task: PlanTask): PlanOutcome {
   const { before, after } = joinWiring(task.before, task.after);
   const found = findChanges(before, after);
@@ -106,7 +112,12 @@ function orderChange(task: PlanTask, change: NetworkChange, inParts: () => PlanO
   return admitRefusedPeer(admitTouchedLease(outcome, asked), task.clusters);
 }
 
-/** A refusal that follows from the start and target alone, or null. */
+/**
+ * A refusal that follows from the start and target alone, or null.
+ *
+ * @objection `left-gateway`: A host moves to another network, but its gateway stays on the old one.
+ * @objection `cut-guests`: Guests of a hypervisor are cut off. Fix that, or add an invariant.
+ */
 function refuseEnds(asked: MeasuredChange, rated: RatedChange): PlanOutcome | null {
   const guests = findCutGuests(asked, asked.invariants);
   if (guests.length > 0)
@@ -140,6 +151,7 @@ function admitTouchedLease(outcome: PlanOutcome, asked: MeasuredChange): PlanOut
   return risk === null ? outcome : unproved(risk.why, risk.flows);
 }
 
+/** @objection `refused-peer`: etcd would reject a member that connects from another of its addresses. */
 function admitRefusedPeer(outcome: PlanOutcome, clusters: readonly Cluster[]): PlanOutcome {
   const why = outcome.kind === "proved" ? findRefusedPeer({ ...outcome, ...outcome.change, clusters }) : null;
   return why === null ? outcome : named("refused-peer", refused(`${why}.`));
@@ -168,7 +180,11 @@ export function describeOtherCni(hosts: readonly HostId[]): string {
   return `Changing the CNI from or to flannel is not supported (${fewQuoted(hosts)}). Pods have no network until k3s has restarted on their node and they are recreated. Migrate node by node, following the new CNI's documentation. Moving flannel onto or off a VPN's interface is not supported either. Plan the rest of the change separately.`;
 }
 
-/** Nothing was searched, so nothing is known to be impossible. */
+/**
+ * Nothing was searched, so nothing is known to be impossible.
+ *
+ * @objection `no-strategy`: No strategy allows the change. The message gives the reasons.
+ */
 function refuseAll(tried: readonly TriedStrategy[]): PlanOutcome {
   const reasons = tried.map(({ strategy, why }) => `With \`${strategy}\`: ${why ?? ""}.`);
   return named("no-strategy", refused(`No strategy allows this change. ${reasons.join(" ")}`));

@@ -16,6 +16,9 @@ interface Wishes {
 /**
  * Orders a change with a cutover on each host that it cuts off. If hosts cannot take turns, it is ordered as it is: a stopped cluster,
  * exempt flows or temporary settings may still allow it.
+ *
+ * @objection `forbidden-gap`: An invariant forbids a [gap](gaps.md) that the change needs.
+ * @objection `native-vlan`: A host and its switch port cannot change the native VLAN together. Plan that change alone.
  */
 export function takeTurns(
   change: NetworkChange,

@@ -137,7 +137,11 @@ function planFlows(
   return outcome.kind === "proved" && outcome.strategy === "full-stop" ? refuseFullStop(outcome) : outcome;
 }
 
-/** Nobody gets an outage without asking for it. The plan with the cluster stopped was searched only so that the advice is tested. */
+/**
+ * Nobody gets an outage without asking for it. The plan with the cluster stopped was searched only so that the advice is tested.
+ *
+ * @objection `needs-full-stop`: The whole cluster would have to stop. Split the change, or pass `--strategy full-stop`.
+ */
 function refuseFullStop({ tried }: Extract<PlanOutcome, { kind: "proved" }>): PlanOutcome {
   const why =
     "No plan was found that keeps the cluster running. There is one that stops it on all nodes while the network changes: to get it, pass `--strategy full-stop`.";

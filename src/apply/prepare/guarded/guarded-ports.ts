@@ -25,7 +25,11 @@ import { buildTracker } from "./track-connections.js";
 /** The name of the pre-flight check. Skipping it leaves the decision to the measurements and the clients. */
 export const FIRST_HOST = "first-host";
 
-/** What `--accept` takes if the first host's effect says nothing about the others. */
+/**
+ * What `--accept` takes if the first host's effect says nothing about the others.
+ *
+ * @accept `forecast:HOST`: What a guarded step did to this first host would break the hosts that follow.
+ */
 export function nameOfForecast([first]: readonly GuardedStep[]): string {
   return `forecast:${first?.host}`;
 }

@@ -38,7 +38,11 @@ interface Tracking {
 
 type SocketsOf = (host: HostId) => Promise<readonly OpenSocket[]>;
 
-/** Nothing is stored, because a controller that resumes a phase begins it again. */
+/**
+ * Nothing is stored, because a controller that resumes a phase begins it again.
+ *
+ * @accept `untracked:HOST`: The host's first firewall would stall its idle connections.
+ */
 export function buildTracker(run: TrackedRun): ConnectionTracker {
   let unseen = new Map<HostId, ReadonlySet<string>>();
   const object = (word: typeof say.untracked, host: HostId, socket?: OpenSocket): readonly string[] =>

@@ -42,6 +42,8 @@ done`;
 /**
  * One objection for each file that has come or changed since the run, and names an interface, address or route that the rollback removes.
  * The rollback leaves that file, so the next reload or boot would bring back a part of the change, or fail.
+ *
+ * @accept `later-file:HOST:PATH`: A rollback removes an interface, address or route that a later file names too.
  */
 export async function findLaterFiles(
   host: HostRollback,

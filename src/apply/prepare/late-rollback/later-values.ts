@@ -15,6 +15,8 @@ interface Setting {
 /**
  * One objection for each value that a proved step has set and someone has changed since. The rollback cannot keep it by itself: an MTU
  * that stays on one host would no longer fit the others.
+ *
+ * @accept `later-value:HOST:SETTING:VALUE`: A rollback overwrites a value that someone has changed since the run.
  */
 export function findLaterValues({
   afterRun,

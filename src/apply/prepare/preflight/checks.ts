@@ -49,8 +49,14 @@ export const CHECKS: readonly PreflightRule[] = [
   networkManager,
   sshAddress,
   keepalived,
+  /** @preflight `firewalls`: The plan is still proved under the hosts' current rules (`unmodelled-rule:HOST`). */
   // A rollback is not proved.
   { name: "firewalls", appliesTo: ["proved", "guarded"], look: async ({ ofFirewalls = [] }) => ofFirewalls },
+  /**
+   * @preflight `quorums`: [Corosync and Ceph](cluster.md#quorums) are healthy (`degraded:KIND:HOST`). If Proxmox HA is
+   * active, the plan stops it or leaves a corosync link alone (`unplanned-ha:HOST`), and the fleet has a login for each
+   * node on which it must stop (`unprotected-ha:NODE`).
+   */
   // A rollback asks corosync and Ceph for its own baseline, and its gates keep their quorums.
   { name: "quorums", appliesTo: ["proved", "guarded"], look: async ({ ofQuorums = [] }) => ofQuorums },
   etcdMembers,
@@ -63,6 +69,7 @@ export const CHECKS: readonly PreflightRule[] = [
   newGateway,
   newDns,
   workloads,
+  /** @preflight `in-use`: The plan cuts no connection that is open now (`HOST-to-ADDRESS`). */
   {
     name: "in-use",
     appliesTo: ["proved", "guarded", "rollback"],

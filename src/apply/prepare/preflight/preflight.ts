@@ -78,6 +78,7 @@ async function inspect(check: PreflightRule, context: CheckContext): Promise<rea
   return WORST_FIRST.flatMap((outcome) => told(name, outcome, findings));
 }
 
+/** @accept `crashed-check:CHECK`: A pre-flight check has crashed, which is a bug. */
 async function inspectSafely(
   check: PreflightRule,
   context: CheckContext,

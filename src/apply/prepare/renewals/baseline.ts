@@ -108,6 +108,7 @@ export async function takeBaseline(run: RenewalRun): Promise<Result<RenewalBasel
   return obstacles.length > 0 ? err(obstacles) : ok({ providers, told: told.flat() });
 }
 
+/** @accept `unasked:HOST`: The host cannot test its leases, router advertisements or names. */
 function objectTo({ accepted }: RenewalRun, host: HostId, why: string): readonly string[] {
   return accepted.includes(`unasked:${host}`) ? [] : [say.unasked(host, why, `unasked:${host}`)];
 }

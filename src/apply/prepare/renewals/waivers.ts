@@ -13,7 +13,13 @@ export function isOfRenewals(name: string): boolean {
   return KINDS.some((kind) => name.startsWith(`${kind}:`));
 }
 
-/** The name that accepts any answer to a question. */
+/**
+ * The name that accepts any answer to a question.
+ *
+ * @accept `dns-record:NAME`: A gate finds that this name no longer resolves.
+ * @accept `dhcp-client:HOST:INTERFACE`: A gate finds that the host's lease would be lost.
+ * @accept `advertisements:HOST:INTERFACE`: A gate finds that the host's router advertisements would be lost.
+ */
 export function waiverOf(host: HostId, question: RenewalQuestion): string {
   if (question.kind === "name") return `dns-record:${question.name}`;
   return `${question.kind === "routers" ? "advertisements" : "dhcp-client"}:${host}:${question.link}`;

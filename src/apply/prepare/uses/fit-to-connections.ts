@@ -76,7 +76,11 @@ export function findCutConnections(
   return [...failures, ...doubts.map((doubt) => warning(doubt, ""))];
 }
 
-/** A failure for each host whose connections are not all known, if the proved phases can affect them. */
+/**
+ * A failure for each host whose connections are not all known, if the proved phases can affect them.
+ *
+ * @accept `not-read:connections:HOST`: The host's connections cannot all be read, and the run may cut some.
+ */
 export function findUnlisted(
   ready: Pick<ReplayedPlan, "plan" | "ends">,
   { live, traffic }: Omit<LiveReading, "accepted">,

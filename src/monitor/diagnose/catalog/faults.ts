@@ -9,7 +9,7 @@ const TABLE = { ...LINK_FAULTS, ...ROUTE_FAULTS, ...CLUSTER_FAULTS };
 /** The `class` of a cause. These names are part of the JSON output. */
 export type FaultClass = keyof typeof TABLE;
 
-/** Every class of fault, in the order of docs/faults.md. */
+/** Every class of fault, in the order of docs/faults.md, which is generated from them. */
 export const FAULTS: FaultTable<FaultClass> = TABLE;
 
 /** The texts of an entry of `FAULTS` for one family. */

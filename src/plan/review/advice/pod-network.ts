@@ -109,7 +109,7 @@ export function findUnmodelledBackend(before: Network, after: Network): string |
     const asked = young?.newBackend ?? (young?.statesFlannel && old.statesFlannel && young.backend);
     const isFollowed = young?.flannelPods !== undefined && young.backend === asked;
     if (asked && !isFollowed && (young?.newBackend !== undefined || asked !== old.backend))
-      return `The backend of flannel's pods in \`${old.name}\` cannot be changed to \`${asked}\`. That needs a new snapshot in which plain flannel runs with \`vxlan\` or \`host-gw\`, one of these as the target, and no other change (see \`pointsman docs distributions flannel\`). Otherwise change its ConfigMap and restart its pods yourself, and update the fleet file afterwards.`;
+      return `The backend of flannel's pods in \`${old.name}\` cannot be changed to \`${asked}\`. That needs a new snapshot in which plain flannel runs with \`vxlan\` or \`host-gw\`, one of these as the target, and no other change (see \`pointsman docs control-plane\`). Otherwise change its ConfigMap and restart its pods yourself, and update the fleet file afterwards.`;
     if (young === undefined || hasPodBridge(old, before) === hasPodBridge(young, after)) continue;
     const was = backendOf({ cluster: old, configurations: before.configurations });
     const is = backendOf({ cluster: young, configurations: after.configurations });

@@ -27,7 +27,7 @@ import {
   prefixKey,
 } from "#model/ip/index.js";
 import { findNodes, isClusterLink } from "#model/nodes/index.js";
-import type { Gap } from "#plan/file/index.js";
+import type { FoundGap } from "#plan/file/index.js";
 import { routeTo } from "#plan/planner/index.js";
 import { compileHost } from "#simulate/dataplane/index.js";
 import { masquerades } from "./masquerading.js";
@@ -40,7 +40,7 @@ import type { PlannedSteps } from "./planned-steps.js";
  * another interface, because a socket knows only the address. Connections through a router hang earlier if the router leaves their
  * network first.
  */
-export function findRemovedAddressGaps(steps: PlannedSteps): readonly Gap[] {
+export function findRemovedAddressGaps(steps: PlannedSteps): readonly FoundGap[] {
   const removals = listRemovals(steps);
   if (removals.length === 0) return [];
   const hosts = [...steps.before.hosts.values()];
@@ -82,7 +82,7 @@ function listRemovals(steps: PlannedSteps): readonly Removal[] {
  * The kernel forgets masqueraded connections when their address is deleted, even with another prefix left, when their interface goes down, and
  * when their route takes another interface; net/netfilter/nf_nat_masquerade.c, and nf_nat_oif_changed.
  */
-export function findMasqueradeGaps(steps: PlannedSteps): readonly Gap[] {
+export function findMasqueradeGaps(steps: PlannedSteps): readonly FoundGap[] {
   const nodes = findNodes(steps.before.hosts, steps.clusters);
   const phases = listMoves(steps);
   const ofIpv6 = phases.map((moves) =>
@@ -108,7 +108,7 @@ function findResets(
   before: Snapshot,
   phases: readonly (readonly PhaseMove[])[],
   nodes: ReadonlySet<HostId>,
-): readonly Gap[] {
+): readonly FoundGap[] {
   const fleet = [...before.hosts.values()].flatMap(({ addresses }) => addresses.map(({ ip }) => ip));
   const known = new Map<number | string, readonly Ip[]>();
   const inside = (network: Prefix): readonly Ip[] =>

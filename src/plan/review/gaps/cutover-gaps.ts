@@ -3,7 +3,7 @@ import { findNicMoves } from "#model/difference/index.js";
 import { attributeOf, linkOf } from "#model/index.js";
 import { isNic, walkStack } from "#model/stack/index.js";
 import { fewHosts } from "#model/text/index.js";
-import type { Gap } from "#plan/file/index.js";
+import type { FoundGap } from "#plan/file/index.js";
 import { isDuringTurn } from "#plan/steps/index.js";
 import { listMoves, type PhaseMove } from "./moves.js";
 import type { PlannedSteps } from "./planned-steps.js";
@@ -16,7 +16,7 @@ const CARRIER_SECONDS = 10;
 const POD_SECONDS = 60;
 
 /** The gap of each turn, and the longer one of pods whose network is set up again after it. */
-export function findCutoverGaps(steps: PlannedSteps): readonly Gap[] {
+export function findCutoverGaps(steps: PlannedSteps): readonly FoundGap[] {
   const atSwitch = new Set(steps.switchSteps?.filter(isDuringTurn).map(({ ports }) => ports[0]?.host));
   return listMoves(steps).flatMap((moves, index) => {
     const cut = moves.filter(({ operations }) => operations.some(({ kind }) => kind === "cutover-begin"));
@@ -28,7 +28,7 @@ export function findCutoverGaps(steps: PlannedSteps): readonly Gap[] {
       own: readonly PhaseMove[],
       cause: CutoverCause,
       seconds: number | null,
-    ): readonly Gap[] => {
+    ): readonly FoundGap[] => {
       const hosts = own.map(({ host }) => host);
       const message = CUTOVER_MESSAGES[cause](fewHosts(hosts), seconds ?? 0);
       const fields = { cause, hosts, addresses: [], phase: index + 1, seconds, message };

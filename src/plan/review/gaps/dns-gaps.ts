@@ -2,13 +2,13 @@ import { addressOfDnsServer } from "#model/dns/index.js";
 import { fixedAddresses } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
 import { fewQuoted, list } from "#model/text/index.js";
-import type { Gap } from "#plan/file/index.js";
+import type { FoundGap } from "#plan/file/index.js";
 import type { PlannedSteps } from "./planned-steps.js";
 
 /** A renumbered DNS server loses its old address in a proved phase, before the guarded steps of some clients give them the new one. */
-export function findDnsGaps({ changes, phases, guarded = [] }: PlannedSteps): readonly Gap[] {
+export function findDnsGaps({ changes, phases, guarded = [] }: PlannedSteps): readonly FoundGap[] {
   if (guarded.length === 0) return [];
-  return changes.flatMap(({ host, stages }): readonly Gap[] => {
+  return changes.flatMap(({ host, stages }): readonly FoundGap[] => {
     const heldAt = (stage: number): readonly string[] =>
       fixedAddresses(stages.at(stage)).map(({ ip }) => formatIp(ip));
     const [old, young] = [heldAt(0), heldAt(-1)];

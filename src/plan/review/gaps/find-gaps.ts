@@ -1,4 +1,4 @@
-import type { Gap, PlanFile } from "#plan/file/index.js";
+import type { FoundGap, Gap, PlanFile } from "#plan/file/index.js";
 import { findMasqueradeGaps, findRemovedAddressGaps } from "./address-gaps.js";
 import { findChannelGaps } from "./channel-gaps.js";
 import { findCutoverGaps } from "./cutover-gaps.js";
@@ -14,7 +14,7 @@ import { findSessionGaps } from "./session-gaps.js";
 import { findStpGaps } from "./stp-gaps.js";
 
 /** One function for each cause. */
-const FINDERS: readonly ((steps: PlannedSteps) => readonly Gap[])[] = [
+const FINDERS: readonly ((steps: PlannedSteps) => readonly FoundGap[])[] = [
   findCutoverGaps,
   findPodNetworkGaps,
   findChannelGaps,

@@ -1,6 +1,6 @@
 import { cached, groupBy, type Host, type HostId } from "#model/index.js";
 import { few } from "#model/text/index.js";
-import type { Gap } from "#plan/file/index.js";
+import type { FoundGap } from "#plan/file/index.js";
 import {
   buildWire,
   type FindLosses,
@@ -15,7 +15,7 @@ import type { PlannedSteps } from "./planned-steps.js";
 const STEP_SECONDS = 5;
 
 /** Unlisted guests that steps cut off: briefly, until a later phase, or permanently if an invariant allows it. */
-export function findGuestGaps(steps: PlannedSteps): readonly Gap[] {
+export function findGuestGaps(steps: PlannedSteps): readonly FoundGap[] {
   const wire = buildWire(steps.before.segments);
   const lasting = findLastingLosses(steps);
   const isLasting = new Set(lasting.map(nameOf));
@@ -49,8 +49,8 @@ function nameOf({ host, port, lost, size }: GuestLoss): string {
 function gapOf(
   host: HostId,
   losses: readonly GuestLoss[],
-  { how, phase, seconds }: Pick<Gap, "phase" | "seconds"> & { readonly how: string },
-): Gap {
+  { how, phase, seconds }: Pick<FoundGap, "phase" | "seconds"> & { readonly how: string },
+): FoundGap {
   const ports = few([...new Set(losses.map(({ port }) => `\`${port}\``))]);
   const places = new Set(
     losses.map(({ lost, size }) => (size === undefined ? lost : `full-size packets to ${lost}`)),

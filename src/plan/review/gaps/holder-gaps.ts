@@ -3,7 +3,8 @@ import { formatIp, type Ip, parseIp } from "#model/ip/index.js";
 import { few, fewHosts } from "#model/text/index.js";
 import {
   buildRunStep,
-  type Gap,
+  type FoundGap,
+  type GapCause,
   type GuardedGap,
   type GuardedStep,
   NO_HOLDER,
@@ -16,7 +17,7 @@ import type { PlannedSteps } from "./planned-steps.js";
 
 /** Why elected addresses stop answering, and for how long with their programs' default timers. */
 interface Cause {
-  readonly cause: string;
+  readonly cause: GapCause;
   readonly seconds: number | null;
   readonly explain: (hosts: string) => string;
 }
@@ -76,7 +77,7 @@ const RETIRED_ALONE: Cause = {
 type Hit = Pick<HolderLoss, "host" | "addresses">;
 
 /** The gaps of elected addresses in proved phases. One that was handed over is no longer there to be removed. */
-export function findHolderGaps(steps: PlannedSteps): readonly Gap[] {
+export function findHolderGaps(steps: PlannedSteps): readonly FoundGap[] {
   const { before, changes, phases, strategy, guarded = [] } = steps;
   if (![...before.hosts.values()].some(({ elected }) => elected !== undefined)) return [];
   const known = new Map(changes.map((change) => [change.host, change]));
@@ -125,7 +126,7 @@ export function findGuardedHolderGaps(
 function describeLosses(
   losses: readonly HolderLoss[],
   guarded: readonly GuardedStep[],
-): readonly Omit<Gap, "phase">[] {
+): readonly Omit<FoundGap, "phase">[] {
   const moved = guarded.flatMap(({ movedVip }) => movedVip ?? []);
   const withCopy = (ip: Ip): readonly Ip[] => [
     ip,
@@ -139,7 +140,10 @@ function describeLosses(
   );
 }
 
-function describe({ cause, seconds, explain }: Cause, all: readonly Hit[]): readonly Omit<Gap, "phase">[] {
+function describe(
+  { cause, seconds, explain }: Cause,
+  all: readonly Hit[],
+): readonly Omit<FoundGap, "phase">[] {
   const hits = all.filter(({ addresses }) => addresses.length > 0);
   if (hits.length === 0) return [];
   const hosts = hits.map(({ host }) => host);

@@ -1,7 +1,7 @@
 import { distinctBy, type HostId } from "#model/index.js";
 import { formatIp, formatPrefix, type Ip, type Prefix } from "#model/ip/index.js";
 import { few, fewHosts } from "#model/text/index.js";
-import type { Gap } from "#plan/file/index.js";
+import type { FoundGap, GapCause } from "#plan/file/index.js";
 
 /** An address of a host. */
 export interface HostAddress {
@@ -11,38 +11,38 @@ export interface HostAddress {
 
 /** Messages for the gaps of open connections and running pods; each returns one gap. */
 export const gap = {
-  mtuShrinks: (hosts: readonly HostId[], phase: number): Gap => ({
+  mtuShrinks: (hosts: readonly HostId[], phase: number): FoundGap => ({
     ...ofHosts("mtu-shrinks", hosts, phase),
     message: `Open connections to ${fewHosts(hosts)} hang on large packets once the MTU shrinks, because their peers keep the old size. New connections work. Restart services with long-lived connections (storage, databases).`,
   }),
-  mtuShrinksInTurn: (hosts: readonly HostId[], phase: number): Gap => ({
+  mtuShrinksInTurn: (hosts: readonly HostId[], phase: number): FoundGap => ({
     ...ofHosts("mtu-shrinks-in-turn", hosts, phase),
     message: `Open connections to ${fewHosts(hosts)} stall on large packets until the plan has lowered their peers' MTU too. Connections from outside the fleet may hang permanently.`,
   }),
-  mtuRolledBack: (hosts: readonly HostId[]): Gap => ({
+  mtuRolledBack: (hosts: readonly HostId[]): FoundGap => ({
     ...ofHosts("mtu-rolled-back", hosts, null),
     message: `Only in a rollback: connections to ${fewHosts(hosts)} that were opened with the larger MTU stall until both ends have the old one again.`,
   }),
-  podsKeepMtu: (hosts: readonly HostId[], phase: number): Gap => ({
+  podsKeepMtu: (hosts: readonly HostId[], phase: number): FoundGap => ({
     ...ofHosts("pods-keep-mtu", hosts, phase),
     kind: "interruption",
     message: `Running pods on ${fewHosts(hosts)} keep a larger MTU than their node. Until they get a smaller one, they miss large packets from hosts with a larger MTU.`,
   }),
-  switchChannel: (hosts: readonly HostId[], phase: number): Gap => ({
+  switchChannel: (hosts: readonly HostId[], phase: number): FoundGap => ({
     ...ofHosts("switch-channel", hosts, phase),
     kind: "interruption",
     message: `Traffic of ${fewHosts(hosts)} may stop while you change the channel at the switch, and again in a rollback.`,
   }),
-  addressRemoved: (addresses: readonly HostAddress[], phase: number): Gap => ({
+  addressRemoved: (addresses: readonly HostAddress[], phase: number): FoundGap => ({
     ...ofAddresses("address-removed", addresses, phase),
     message: `Open connections to and from ${place(addresses)} hang once the address is removed, and must reconnect.`,
   }),
-  masqueradeReset: (losses: readonly MasqueradeLoss[], phase: number): Gap => ({
+  masqueradeReset: (losses: readonly MasqueradeLoss[], phase: number): FoundGap => ({
     ...ofAddresses("masquerade-reset", losses, phase),
     ...destinationsOf(losses),
     message: `Open ${describeMasqueraded(losses)} are reset, also in a rollback. New ones work.`,
   }),
-  masqueradeRolledBack: (losses: readonly MasqueradeLoss[]): Gap => ({
+  masqueradeRolledBack: (losses: readonly MasqueradeLoss[]): FoundGap => ({
     ...ofAddresses("masquerade-rolled-back", losses, null),
     ...destinationsOf(losses),
     message: `Only in a rollback: ${describeMasqueraded(losses)} are reset.`,
@@ -54,7 +54,7 @@ export interface MasqueradeLoss extends HostAddress {
   readonly to: Prefix | null;
 }
 
-function destinationsOf(losses: readonly MasqueradeLoss[]): Pick<Gap, "destinations"> {
+function destinationsOf(losses: readonly MasqueradeLoss[]): Pick<FoundGap, "destinations"> {
   const networks = losses.flatMap(({ to }) => (to === null ? [] : formatPrefix(to)));
   return networks.length < losses.length ? {} : { destinations: [...new Set(networks)] };
 }
@@ -65,13 +65,13 @@ function describeMasqueraded(losses: readonly MasqueradeLoss[]): string {
   return `connections of pods, guests or clients${to} that are masqueraded as ${place(losses)}`;
 }
 
-type Fields = Omit<Gap, "message">;
+type Fields = Omit<FoundGap, "message">;
 
-function ofHosts(cause: string, hosts: readonly HostId[], phase: number | null): Fields {
+function ofHosts(cause: GapCause, hosts: readonly HostId[], phase: number | null): Fields {
   return { kind: "open-connections", cause, hosts: [...new Set(hosts)], addresses: [], phase, seconds: null };
 }
 
-function ofAddresses(cause: string, addresses: readonly HostAddress[], phase: number | null): Fields {
+function ofAddresses(cause: GapCause, addresses: readonly HostAddress[], phase: number | null): Fields {
   const hosts = addresses.map(({ host }) => host);
   return {
     ...ofHosts(cause, hosts, phase),

@@ -17,7 +17,7 @@ import {
 } from "#model/index.js";
 import { contains, type Family, familyOf, type Ip, prefix } from "#model/ip/index.js";
 import { findNodes, isClusterLink } from "#model/nodes/index.js";
-import type { Gap } from "#plan/file/index.js";
+import type { FoundGap } from "#plan/file/index.js";
 import { stagedIn, stageHosts } from "#plan/planner/index.js";
 import {
   buildChooser,
@@ -32,7 +32,7 @@ import { listEnds, listMoves, type PhaseMove, reverseMoves } from "./moves.js";
 import type { PlannedSteps } from "./planned-steps.js";
 
 /** TCP agrees on a segment size once, so open connections hang when the receiver no longer takes that size: in a phase, or in the rollback of a raise. */
-export function findMtuGaps(steps: PlannedSteps): readonly Gap[] {
+export function findMtuGaps(steps: PlannedSteps): readonly FoundGap[] {
   const phases = listMoves(steps);
   const after = { ...steps.before, hosts: listEnds(steps) };
   const forward = findHangs(steps.before, phases);
@@ -48,7 +48,7 @@ export function findMtuGaps(steps: PlannedSteps): readonly Gap[] {
 }
 
 /** The proof of a `live` plan covers what the fleet's hosts send to running pods. It does not cover other senders, nor nodes that are stopped. */
-export function findPodMtuGaps(steps: PlannedSteps): readonly Gap[] {
+export function findPodMtuGaps(steps: PlannedSteps): readonly FoundGap[] {
   const { before, clusters, strategy } = steps;
   const nodes = findNodes(before.hosts, clusters);
   const hasUnlisted = buildUnlistedTest(before);

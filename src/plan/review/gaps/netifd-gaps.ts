@@ -12,7 +12,7 @@ import {
 } from "#model/index.js";
 import { formatIp, IPV6, type Ip, parseIp } from "#model/ip/index.js";
 import { fewQuoted } from "#model/text/index.js";
-import type { Gap } from "#plan/file/index.js";
+import type { FoundGap } from "#plan/file/index.js";
 import type { NetworkEnds } from "#plan/planner/index.js";
 import type { PlannedSteps } from "./planned-steps.js";
 
@@ -23,12 +23,12 @@ const RESTART_SECONDS = 2;
  * OpenWrt's netifd reads its file when a change is applied or rolled back. It then restarts each interface whose addresses, gateway or
  * device differ from what it read last, whatever the kernel has (interface.c, interface_change_config). Routes change without a restart.
  */
-export function findNetifdGaps(steps: PlannedSteps): readonly Gap[] {
+export function findNetifdGaps(steps: PlannedSteps): readonly FoundGap[] {
   return listRouters(steps).flatMap(({ ends }) => declare(listChanged(ends), ends));
 }
 
 /** It compares the options as they are written, so it also restarts an interface that gets the same addresses in other words. */
-export function findRespeltGaps(steps: PlannedSteps, { before, after }: NetworkEnds): readonly Gap[] {
+export function findRespeltGaps(steps: PlannedSteps, { before, after }: NetworkEnds): readonly FoundGap[] {
   return listRouters(steps).flatMap(({ ends, path }) => {
     const [was = "", is = ""] = [before, after].map(({ tree }) => tree?.read(path) ?? "");
     const old = parseUci(was, path).sections;
@@ -76,7 +76,7 @@ function listChanged([first, last]: Ends): readonly LinkName[] {
     .filter((link) => settingsOf(first, link) !== settingsOf(last, link));
 }
 
-function declare(links: readonly LinkName[], ends: Ends): readonly Gap[] {
+function declare(links: readonly LinkName[], ends: Ends): readonly FoundGap[] {
   const uplinks = links.filter((link) => gatewaysOf(ends[1], link).length > 0);
   return [
     ...(links.length === 0 ? [] : [interruption(links, ends)]),
@@ -125,13 +125,13 @@ function gatewaysOf({ routes }: Host, link: LinkName): readonly string[] {
 
 type Ends = readonly [Host, Host];
 
-function interruption(links: readonly LinkName[], ends: Ends): Gap {
+function interruption(links: readonly LinkName[], ends: Ends): FoundGap {
   const message = `netifd on \`${ends[0].id}\` restarts ${fewQuoted(links)} when it loads the change, and again in a rollback. Traffic there stops for up to ${RESTART_SECONDS} s.`;
   return { kind: "interruption", ...placeOf(links, ends), seconds: RESTART_SECONDS, message };
 }
 
 /** The kernel forgets what it has masqueraded behind an address that is deleted (net/netfilter/nf_nat_masquerade.c, masq_inet_event). */
-function lostMasquerade(links: readonly LinkName[], ends: Ends): Gap {
+function lostMasquerade(links: readonly LinkName[], ends: Ends): FoundGap {
   const message = `Connections that \`${ends[0].id}\` masquerades on ${fewQuoted(links)} may be reset when netifd restarts the interface.`;
   return { kind: "open-connections", ...placeOf(links, ends), seconds: null, message };
 }
@@ -139,7 +139,7 @@ function lostMasquerade(links: readonly LinkName[], ends: Ends): Gap {
 function placeOf(
   links: readonly LinkName[],
   ends: Ends,
-): Pick<Gap, "cause" | "hosts" | "addresses" | "phase"> {
+): Pick<FoundGap, "cause" | "hosts" | "addresses" | "phase"> {
   const held = ends.flatMap((host) => fixedAddresses(host).filter(({ link }) => links.includes(link)));
   const addresses = [...new Set(held.map(({ ip }) => formatIp(ip)))];
   return { cause: "netifd-reload", hosts: [ends[0].id], addresses, phase: null };

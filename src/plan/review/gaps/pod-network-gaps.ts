@@ -2,14 +2,14 @@ import { findPodNetworkMove, type PodNetworkMove } from "#checks/index.js";
 import { type Host, type HostId, holdsIp, isRestart } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
 import { findNodes } from "#model/nodes/index.js";
-import type { Gap, GuardedGap } from "#plan/file/index.js";
+import type { FoundGap, GapCause, GuardedGap } from "#plan/file/index.js";
 import { movesNode } from "#plan/steps/index.js";
 import { cutoverSecondsOf } from "./cutover-gaps.js";
 import { listMoves, type PhaseMove } from "./moves.js";
 import type { PlannedSteps } from "./planned-steps.js";
 
 /** The gaps of pods whose network follows its node by itself, to another interface or address. */
-export function findPodNetworkGaps(steps: PlannedSteps): readonly Gap[] {
+export function findPodNetworkGaps(steps: PlannedSteps): readonly FoundGap[] {
   const nodes = findNodes(steps.before.hosts, steps.clusters);
   const moved = steps.changes.flatMap((change) => {
     const { host, stages } = change;
@@ -54,10 +54,14 @@ interface MovedNode {
   readonly isDriven: boolean;
 }
 
-function declare({ start, end, move, isDriven }: MovedNode, step: PhaseMove, phase: number): readonly Gap[] {
+function declare(
+  { start, end, move, isDriven }: MovedNode,
+  step: PhaseMove,
+  phase: number,
+): readonly FoundGap[] {
   const { from, to, seconds, detectionSeconds } = move;
   const fields = { kind: "interruption" as const, hosts: [start.id], addresses: [] };
-  const forward = (cause: string, total: number): Gap => {
+  const forward = (cause: GapCause, total: number): FoundGap => {
     const message = `${describePodCut(start.id, move, total)}, and again in a rollback.`;
     return { ...fields, cause, phase, seconds: total, message };
   };

@@ -1,6 +1,6 @@
 import { type Host, hostId, type Snapshot } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
-import type { Gap, GuardedGap, GuardedStep } from "#plan/file/index.js";
+import type { FoundGap, GuardedGap, GuardedStep } from "#plan/file/index.js";
 import type { PlannedSteps } from "./planned-steps.js";
 
 /** Duplicate address detection takes up to two seconds with the kernel's defaults. */
@@ -10,7 +10,7 @@ const PAUSE_SECONDS = 2;
 const ENDS_WITH_DAEMON = /^(?:wl|ww|ppp|tun|bnep)/;
 
 /** A proved step restarts NetworkManager to keep IPv6 up. Beside a connection that would not survive that, it reapplies the profile. */
-export function findProfileGaps({ before, phases, files }: PlannedSteps): readonly Gap[] {
+export function findProfileGaps({ before, phases, files }: PlannedSteps): readonly FoundGap[] {
   const hosts = new Set(files.flatMap(({ host, dialect }) => (dialect === "networkmanager" ? host : [])));
   return [...hosts].flatMap((id) => {
     const host = before.hosts.get(hostId(id));
@@ -28,7 +28,7 @@ export function findGuardedProfileGaps(step: GuardedStep, before: Snapshot): rea
 }
 
 /** To reapply a profile, NetworkManager turns IPv6 off and on (nm-device.c, _dev_addrgenmode6_set). */
-function pauseIpv6({ id, ipv6 }: Host): readonly Omit<Gap, "phase">[] {
+function pauseIpv6({ id, ipv6 }: Host): readonly Omit<FoundGap, "phase">[] {
   const addresses = (ipv6?.addresses ?? []).flatMap(({ ip, scope }) =>
     scope === "global" ? formatIp(ip) : [],
   );

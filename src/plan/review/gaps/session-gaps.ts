@@ -3,7 +3,7 @@ import { familyOf, formatIp, formatPrefix, type Prefix } from "#model/ip/index.j
 import { nodeAddressesOf } from "#model/nodes/index.js";
 import { listMovedSessions, type MovedSession } from "#model/pools/index.js";
 import { few } from "#model/text/index.js";
-import type { Gap } from "#plan/file/index.js";
+import type { FoundGap } from "#plan/file/index.js";
 import { listEnds, listMoves, type PhaseMove } from "./moves.js";
 import type { PlannedSteps } from "./planned-steps.js";
 
@@ -11,7 +11,7 @@ import type { PlannedSteps } from "./planned-steps.js";
 const SECONDS = 30;
 
 /** A router withdraws a node's routes when its session ends, and learns them again from the new address. */
-export function findSessionGaps(steps: PlannedSteps): readonly Gap[] {
+export function findSessionGaps(steps: PlannedSteps): readonly FoundGap[] {
   const sessions = listMovedSessions(steps.before.hosts, listEnds(steps), steps.clusters);
   if (sessions.length === 0) return [];
   const phases = listMoves(steps);
@@ -27,14 +27,14 @@ export function findSessionGaps(steps: PlannedSteps): readonly Gap[] {
   });
 }
 
-function describe({ router, node, newIp, learned }: MovedSession, phase: number): Gap {
+function describe({ router, node, newIp, learned }: MovedSession, phase: number): FoundGap {
   const name = (destination: Prefix): string =>
     destination.length === familyOf(destination.address).bits
       ? formatIp(destination.address)
       : formatPrefix(destination);
   const only = learned.filter(({ isOnly }) => isOnly);
   const addresses = (only.length > 0 ? only : learned).map(({ destination }) => name(destination));
-  const shared = { cause: "bgp-session-moves", hosts: [node], addresses, phase };
+  const shared = { cause: "bgp-session-moves" as const, hosts: [node], addresses, phase };
   const why = `The BGP session of ${node} starts again from ${formatIp(newIp)}, which ${router} must accept.`;
   return only.length > 0
     ? {

@@ -1,7 +1,7 @@
 import { formatIp } from "#model/ip/index.js";
 import { listMovingAddresses } from "#model/pools/index.js";
 import { few, fewHosts } from "#model/text/index.js";
-import { buildRunStep, type Gap } from "#plan/file/index.js";
+import { buildRunStep, type FoundGap } from "#plan/file/index.js";
 import { movesNode } from "#plan/steps/index.js";
 import { cutsNodeLink } from "#plan/story/index.js";
 import type { Network } from "#simulate/boot/index.js";
@@ -19,13 +19,13 @@ const SCAN_SECONDS = 10;
 export function findSpeakerGaps(
   steps: Pick<PlannedSteps, "changes" | "phases">,
   network: Network,
-): readonly Gap[] {
+): readonly FoundGap[] {
   if (!network.balancers?.pools.some(({ announcers }) => announcers.includes("MetalLB"))) return [];
   const announced = listMovingAddresses(network).filter(({ program }) => program === "MetalLB");
   const candidates = new Set(announced.flatMap((address) => address.candidates));
   const addresses = announced.map(({ ip }) => formatIp(ip));
   const known = new Map(steps.changes.map((change) => [change.host, change]));
-  return listMoves(steps).flatMap((moves, index): readonly Gap[] => {
+  return listMoves(steps).flatMap((moves, index): readonly FoundGap[] => {
     const hosts = (steps.phases[index]?.steps ?? [])
       .filter(({ host }) => candidates.has(host))
       .map((step) => buildRunStep(step, known.get(step.host)))

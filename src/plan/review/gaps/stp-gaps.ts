@@ -1,6 +1,6 @@
 import { attributeOf, fixedAddresses, type Host, type HostId, type Link, linkOf } from "#model/index.js";
 import { few } from "#model/text/index.js";
-import type { Gap } from "#plan/file/index.js";
+import type { FoundGap } from "#plan/file/index.js";
 import { listMoves } from "./moves.js";
 import type { PlannedSteps } from "./planned-steps.js";
 
@@ -8,7 +8,7 @@ import type { PlannedSteps } from "./planned-steps.js";
  * Under STP a port listens and learns for twice the forward delay before it forwards (net/bridge/br_stp_timer.c). That is a gap if the
  * port was in use before the change, and also applies to the rollback.
  */
-export function findStpGaps(steps: PlannedSteps): readonly Gap[] {
+export function findStpGaps(steps: PlannedSteps): readonly FoundGap[] {
   const forward = listMoves(steps).map((moves) =>
     moves.flatMap(({ host, stages }) => findWaits(stages, steps.before.hosts.get(host))),
   );
@@ -49,7 +49,7 @@ function isInUse(start: Host, { name }: Link, bridge: Link): boolean {
   return old.hasCarrier && (old.master !== null || fixedAddresses(start).some(({ link }) => link === name));
 }
 
-function gapOf(waits: readonly Wait[], phase: number | null): readonly Gap[] {
+function gapOf(waits: readonly Wait[], phase: number | null): readonly FoundGap[] {
   if (waits.length === 0) return [];
   const hosts = [...new Set(waits.map(({ host }) => host))];
   const seconds = waits.reduce((most, wait) => Math.max(most, wait.seconds), 0);

@@ -10,7 +10,10 @@ nmcli -t -e no -f STATE,DEVICE device 2>/dev/null | sed -n 's/^connected://p' | 
   echo "$link:$(nmcli -t -e no -f DEVICE,FILENAME connection show --active | sed -n "s|^$link:||p")"
 done`;
 
-/** No permanently changed link has a profile unknown to the run: NetworkManager would restore it. */
+/**
+ * @preflight `network-manager`: No other profile of NetworkManager will undo the change
+ * (`network-manager:HOST:INTERFACE`).
+ */
 export const networkManager: PreflightRule = {
   name: "network-manager",
   // A guarded step loads its profiles, and a rollback restores those that were there.

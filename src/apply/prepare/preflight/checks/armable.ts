@@ -17,7 +17,11 @@ const OF_COMMANDS: Refusal = { hint: say.commandsHint, waiver: (host) => nameOf(
 /** The host makes the same check when it is armed. */
 const OF_GUARDED: Refusal = { hint: say.notGuardableHint, waiver: () => null };
 
-/** Each host would arm the commands and files of all its proved phases. Otherwise it would refuse only after others have changed. */
+/**
+ * Each host would arm the commands and files of all its proved phases. Otherwise it would refuse only after others have changed.
+ *
+ * @preflight `commands`: Each host has the tools, units and leases for all its phases (`refused-commands:HOST`).
+ */
 export const commands: PreflightRule = {
   name: "commands",
   // A guarded step may bring a NixOS system. A rollback arms no new record.
@@ -32,7 +36,11 @@ export const commands: PreflightRule = {
   },
 };
 
-/** The same for guarded steps. The `save` line of each activation fails if a tool, a daemon or a present file would stop it. */
+/**
+ * The same for guarded steps. The `save` line of each activation fails if a tool, a daemon or a present file would stop it.
+ *
+ * @preflight `guarded`: Each host has what its guarded steps need. Cannot be waived.
+ */
 export const guardable: PreflightRule = {
   name: "guarded",
   // A proved step may bring up a virtual address. A rollback arms no new record.

@@ -7,7 +7,10 @@ import type { PreflightRule } from "./check.js";
 import { failed, fine, nameOf, warning } from "./finding.js";
 import { say } from "./messages.js";
 
-/** Before anything changes, the matrix is as the plan assumes. */
+/**
+ * @preflight `baseline`: Connectivity is as the plan assumes (`baseline:HOST-OR-ADDRESS`), and all probes can be sent
+ * (`unmeasured:HOST-OR-ADDRESS`). If you waive a difference, the gates ignore those flows.
+ */
 export const baseline: PreflightRule = {
   name: "baseline",
   isSkippable: true,

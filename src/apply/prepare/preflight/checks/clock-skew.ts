@@ -6,7 +6,10 @@ import { say } from "./messages.js";
 const TOLERATED_SECONDS = 5;
 const CLOCK_MS = 10_000;
 
-/** The clocks of the hosts and this machine agree. No decision depends on them, but reading logs does. */
+/**
+ * @preflightWarning `clock-skew`: The clocks of the hosts and this machine agree. Only reading their logs depends on
+ * that.
+ */
 export const clockSkew: PreflightRule = {
   name: "clock-skew",
   // No step depends on the clocks, and the run that is rolled back has given this warning.

@@ -14,7 +14,7 @@ const AT_EVERY_BOOT = /^(?:azure|gce|hetzner|scaleway|smartos|rbx|aliyun)/;
 const SCRIPT = `${CLOUD_INIT_WRITES_NETWORK} || exit 0
 cat /run/cloud-init/cloud-id 2>/dev/null || echo unknown`;
 
-/** No file that is written belongs to cloud-init, which would undo the change with a later boot. */
+/** @preflight `cloud-init`: cloud-init will not undo the change at the next boot (`cloud-init:HOST`). */
 export const cloudInit: PreflightRule = {
   name: "cloud-init",
   // A rollback restores what cloud-init wrote.

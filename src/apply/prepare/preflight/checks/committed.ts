@@ -4,7 +4,7 @@ import type { PreflightFinding, PreflightRule } from "./check.js";
 import { fine, notApplicable, warning } from "./finding.js";
 import { say } from "./messages.js";
 
-/** What will be written to the hosts is committed to git, so that it can be found again. */
+/** @preflightWarning `configuration-committed`: The new files are committed to git, so that they can be found again. */
 export const committed: PreflightRule = {
   name: "configuration-committed",
   // A rollback restores the hosts' own copies.

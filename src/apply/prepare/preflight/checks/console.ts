@@ -2,7 +2,7 @@ import type { PreflightRule } from "./check.js";
 import { changedHostsThat, fine, passedOver, warning } from "./finding.js";
 import { say } from "./messages.js";
 
-/** For each host that changes, the operator has noted how to reach it if its network is down. */
+/** @preflightWarning `console`: The fleet file names a [console](fleet.md#console) for each host that changes. */
 export const consoleNoted: PreflightRule = {
   name: "console",
   // The run that is rolled back has given this warning.

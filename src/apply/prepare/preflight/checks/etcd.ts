@@ -10,6 +10,8 @@ import { say } from "./messages.js";
 /**
  * Every etcd member of every cluster is healthy. One that is down already is one failure that the plan has not counted: with a batch of the
  * plan and one more failure there must still be a majority.
+ *
+ * @preflight `etcd-members`: Every etcd member is healthy. Cannot be waived.
  */
 export const etcdMembers: PreflightRule = {
   name: "etcd-members",
@@ -69,7 +71,10 @@ echo "seen $time $(date +%s) $check $newest"
 const SNAPSHOT_MS = 30_000;
 const OLD_SECONDS = 24 * 3600;
 
-/** Each cluster with etcd has a fresh snapshot on one of its servers. A run that moves a member saves one; for others, none is only a note. */
+/**
+ * @preflight `etcd-snapshot`: A run that moves an etcd member can save a snapshot first (`no-snapshot:HOST`). Other
+ * runs only warn if etcd has no recent one.
+ */
 export const etcdSnapshot: PreflightRule = {
   name: ETCD_SNAPSHOT,
   isSkippable: true,

@@ -7,6 +7,8 @@ import { say } from "./messages.js";
 /**
  * A node's move evicts the pods that remember its address, and a trial boot evicts all. None of them may have data in an `emptyDir`,
  * unless `--drain` says so.
+ *
+ * @preflight `evicted-pods`: No move or reboot of a node evicts a pod with an `emptyDir` (`empty-dir:NAMESPACE/POD`).
  */
 export const evictedPods: PreflightRule = {
   name: "evicted-pods",

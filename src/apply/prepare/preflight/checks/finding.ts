@@ -43,7 +43,12 @@ export function nameOf(kind: string, ...subjects: readonly string[]): string {
   return [kind, ...subjects].join(":").replaceAll(/[^\w.:/-]+/g, "-");
 }
 
-/** The objection to a host that has not answered a check's question. */
+/**
+ * The objection to a host that has not answered a check's question.
+ *
+ * @accept `unanswered:CHECK:HOST`: The host did not answer a pre-flight check, and its answer could have stopped the
+ * run.
+ */
 export function unanswered(check: string, host: HostId, detail: string): PreflightFinding {
   return { ...failed(detail, say.unansweredHint, nameOf("unanswered", check, host)), host };
 }

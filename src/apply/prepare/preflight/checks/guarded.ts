@@ -6,7 +6,10 @@ import type { PreflightRule } from "./check.js";
 import { acceptedForLater, askAll, failed, fine, notApplicable, warning } from "./finding.js";
 import { say } from "./messages.js";
 
-/** Each new DNS server answers the hosts that will use it. If the change may create the path to it, it is queried again later. */
+/**
+ * @preflight `new-dns`: Each new DNS server answers the hosts that will use it (`silent-dns:SERVER`). If the change may
+ * create the path to it, it is queried again later.
+ */
 export const newDns: PreflightRule = {
   name: NEW_DNS,
   isSkippable: true,
@@ -31,7 +34,12 @@ export const newDns: PreflightRule = {
   },
 };
 
-/** What is learnt from a changed host includes its firewall, which only root can read. */
+/**
+ * What is learnt from a changed host includes its firewall, which only root can read.
+ *
+ * @preflightWarning `first-host`: The firewalls of hosts with guarded steps can be read. Skipping the check also skips
+ * `check` in guarded phases.
+ */
 export const firstHost: PreflightRule = {
   name: FIRST_HOST,
   isSkippable: true,

@@ -3,7 +3,7 @@ import type { PreflightFinding, PreflightRule } from "./check.js";
 import { failed, fine, nameOf } from "./finding.js";
 import { say } from "./messages.js";
 
-/** The host program can be installed and answers: its directory is writable and its prerequisites are present. */
+/** @preflight `host-program`: The host program can be installed on each host, and answers. Cannot be waived. */
 export const hostProgram: PreflightRule = {
   name: "host-program",
   // A rollback has asked the hosts that it changes for its records, and must not wait for the others.
@@ -23,7 +23,7 @@ export const hostProgram: PreflightRule = {
   },
 };
 
-/** Boot ids and monotonic clocks can be read, and the clocks go forward. */
+/** @preflight `boot-id`: Each host has a boot ID and a monotonic clock (`boot-id:HOST`). */
 export const bootIds: PreflightRule = {
   name: "boot-id",
   // A rollback has asked the hosts that it changes for its records, and must not wait for the others.

@@ -2,7 +2,11 @@ import type { PreflightRule } from "./check.js";
 import { addressChangesOf, askAll, changedHosts, warning } from "./finding.js";
 import { say } from "./messages.js";
 
-/** keepalived drops its addresses when its source address is deleted, even if that stays with a different prefix length. */
+/**
+ * keepalived drops its addresses when its source address is deleted, even if that stays with a different prefix length.
+ *
+ * @preflightWarning `keepalived`: No address change makes keepalived start an election.
+ */
 export const keepalived: PreflightRule = {
   name: "keepalived",
   appliesTo: ["proved", "guarded", "rollback"],

@@ -5,7 +5,11 @@ import { say } from "./messages.js";
 
 const MODULES = { bond: "bonding", bridge: "bridge", dummy: "dummy", vlan: "8021q", vrf: "vrf" };
 
-/** Each kernel has the drivers of the interfaces that the run creates. Only the kernel's own refusal fails the check. */
+/**
+ * Each kernel has the drivers of the interfaces that the run creates. Only the kernel's own refusal fails the check.
+ *
+ * @preflight `kernel-modules`: The kernel can create the new interfaces (`missing-module:HOST:MODULE`).
+ */
 export const kernelModules: PreflightRule = {
   name: "kernel-modules",
   // A guarded step does not state its interfaces. If it cannot create one, it fails under its timer.

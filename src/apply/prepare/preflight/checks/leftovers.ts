@@ -5,7 +5,10 @@ import type { PreflightFinding, PreflightRule } from "./check.js";
 import { failed, fine, nameOf, warning } from "./finding.js";
 import { say } from "./messages.js";
 
-/** No host is claimed by another run, and none has a change that is not finished. */
+/**
+ * @preflight `leftovers`: No host has an unfinished change (`unfinished-change:HOST:RECORD`). None is locked by another
+ * run, which cannot be waived.
+ */
 export const leftovers: PreflightRule = {
   name: "leftovers",
   // For a rollback, the lock and `recall` find the runs that are in its way.

@@ -12,7 +12,7 @@ export const say = {
   noAnswerHint: "Run `apply` again. If the host is slow or busy, raise `--request-timeout`.",
   guardable: "Each host allows its guarded change, has what it needs, and can undo it at boot.",
   notGuardableHint:
-    "Fix that on the host, then apply the plan again. `pointsman docs activation` and `pointsman docs host-program` say what a guarded change needs.",
+    "Fix that on the host, then apply the plan again. `pointsman docs tools-on-the-hosts` lists the tools that a host needs, and `pointsman docs activation` says how each file is loaded.",
   noProgramHint:
     "It needs a root login or a sudo rule (`pointsman init --sudoers USER`), and a writable state directory.",
   program: (hosts: number): string => `The host program runs on ${plural(hosts, "host")}.`,

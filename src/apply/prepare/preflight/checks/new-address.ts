@@ -11,7 +11,12 @@ import type { PreflightFinding, PreflightRule } from "./check.js";
 import { acceptedForLater, failed, fine, notApplicable, warning } from "./finding.js";
 import { say } from "./messages.js";
 
-/** No other machine answers ARP for an IPv4 address that a host is about to take. IPv6 has duplicate address detection for that. */
+/**
+ * No other machine answers ARP for an IPv4 address that a host is about to take. IPv6 has duplicate address detection for that.
+ *
+ * @preflight `new-address`: No other machine answers ARP for a new IPv4 address (`address-in-use:ADDRESS`). If the host
+ * cannot send that probe (`unprobed-address:ADDRESS`), install `arping` there.
+ */
 export const newAddress: PreflightRule = {
   name: NEW_ADDRESS,
   appliesTo: ["proved", "guarded", "rollback"],

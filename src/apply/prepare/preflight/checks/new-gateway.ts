@@ -15,7 +15,12 @@ import type { GatewaySwap, PreflightRule } from "./check.js";
 import { failed, fine, nameOf, notApplicable, warning } from "./finding.js";
 import { say } from "./messages.js";
 
-/** The model cannot know whether a next hop outside the fleet exists: if the old one answers a ping, the new one must too. */
+/**
+ * The model cannot know whether a next hop outside the fleet exists: if the old one answers a ping, the new one must too.
+ *
+ * @preflight `new-gateway`: A new gateway outside the fleet answers pings, if the old one does
+ * (`silent-gateway:ADDRESS`).
+ */
 export const newGateway: PreflightRule = {
   name: "new-gateway",
   isSkippable: true,

@@ -13,7 +13,13 @@ import { failed, fine, nameOf } from "./finding.js";
 /** An update of nixpkgs changes hundreds of packages. */
 const LISTED = 20;
 
-/** A new NixOS system brings every undeployed edit and every updated input with it, and the plan has proved none of them. */
+/**
+ * A new NixOS system brings every undeployed edit and every updated input with it, and the plan has proved none of them.
+ *
+ * @preflight `new-system`: Each new NixOS system is on the host or on this machine (`missing-system:HOST`), can be
+ * compared with the running one (`uncompared-system-HOST`), and differs from it (`unchanged-system-HOST`) only in its
+ * network (`other-changes:HOST`). An updated program has its version as a name, as in `k3s-1.32.1+k3s1`.
+ */
 export const newSystem: PreflightRule = {
   name: "new-system",
   // A rollback returns to the system in its record.

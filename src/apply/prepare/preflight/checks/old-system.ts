@@ -6,7 +6,10 @@ import { say } from "./messages.js";
 const SCRIPT =
   "readlink -f /nix/var/nix/profiles/system; readlink -f /run/current-system; cat /run/systemd/pointsman-system 2>/dev/null";
 
-/** Each NixOS host that changes has a system to go back to, and would boot the one that runs. */
+/**
+ * @preflight `old-system`: Each NixOS host has a system to roll back to, and would boot the one that it runs
+ * (`old-system:HOST`).
+ */
 export const oldSystem: PreflightRule = {
   name: "old-system",
   // A rollback returns to the system in its record.

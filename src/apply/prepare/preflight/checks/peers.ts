@@ -3,7 +3,11 @@ import { cellOfPeer, PEERS } from "../../gate-probes/peer-cells.js";
 import type { PreflightRule } from "./check.js";
 import { fine, notApplicable, warning } from "./finding.js";
 
-/** The plan promises to test these peers, so the operator is told which of them the gates will leave out. */
+/**
+ * The plan promises to test these peers, so the operator is told which of them the gates will leave out.
+ *
+ * @preflightWarning `peers`: The peers in use answer. Skipping the check also skips their probes.
+ */
 export const peers: PreflightRule = {
   name: PEERS,
   isSkippable: true,

@@ -2,7 +2,11 @@ import type { PreflightRule } from "./check.js";
 import { askAll, changedHostsThat, commandsOf, failed, nameOf } from "./finding.js";
 import { say } from "./messages.js";
 
-/** No Proxmox host has a network file staged: pvenetcommit.service puts it in place at the next boot. */
+/**
+ * No Proxmox host has a network file staged: pvenetcommit.service puts it in place at the next boot.
+ *
+ * @preflight `interfaces-new`: Proxmox VE has no pending network changes (`pending-changes:HOST`).
+ */
 export const interfacesNew: PreflightRule = {
   name: "interfaces-new",
   appliesTo: ["proved", "guarded", "rollback"],
@@ -21,7 +25,10 @@ export const interfacesNew: PreflightRule = {
     }),
 };
 
-/** No OpenWrt host has uncommitted settings: the run's commit would include them. */
+/**
+ * @preflight `uci-changes`: OpenWrt has no uncommitted settings, which the run would commit too
+ * (`pending-changes:HOST`).
+ */
 export const uciChanges: PreflightRule = {
   name: "uci-changes",
   appliesTo: ["proved", "guarded", "rollback"],
@@ -49,7 +56,12 @@ if command -v ifreload || [ -d /usr/libexec/ifupdown-ng ] || [ ! -e /etc/debian_
 [ -e /etc/network/if-pre-up.d/ifenslave ] || echo no-bond
 [ -e /etc/network/if-pre-up.d/bridge ] || echo no-bridge`;
 
-/** Each ifupdown host that changes its files has a program that reads them: ifupdown2, or the older one. Neither is started by a change. */
+/**
+ * Each ifupdown host that changes its files has a program that reads them: ifupdown2, or the older one. Neither is started by a change.
+ *
+ * @preflight `ifupdown2`: ifupdown or ifupdown2 is installed, and can create a new bond or bridge at boot
+ * (`missing-tool:HOST:PACKAGE`).
+ */
 export const ifupdown2: PreflightRule = {
   name: "ifupdown2",
   // Without ifupdown, the files that a rollback replaces are not read either.

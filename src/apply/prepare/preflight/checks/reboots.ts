@@ -11,7 +11,13 @@ import type { CheckContext, PreflightFinding, PreflightRule } from "./check.js";
 import { changedHosts, failed, fine, warning } from "./finding.js";
 import { findLosingNames } from "./nic-names.js";
 
-/** Some host boots with each file that only a boot reads. None that does needs a person to come back, or takes more with it than itself. */
+/**
+ * Some host boots with each file that only a boot reads. None that does needs a person to come back, or takes more with it than itself.
+ *
+ * @preflight `reboots`: A reboot tests each file that only a boot reads (`boot-file:PATH`), and is safe
+ * (`reboot-HOST-REASON`). No `.link` file displaces a NIC's settings (`nic-settings:HOST:NIC`), and no udev rule
+ * computes the name of a renamed NIC (`nic-rule:HOST:NIC`).
+ */
 export const reboots: PreflightRule = {
   name: "reboots",
   // A rollback reboots nothing.

@@ -11,6 +11,8 @@ const NAME = "redeployed";
 /**
  * k3s and RKE2 apply `server/manifests` at each start of each server, and run Helm again for a HelmChart after an upgrade. Either would
  * undo what the run does to an object from there.
+ *
+ * @preflight `redeployed`: k3s or RKE2 will not deploy the old version of a changed object again (`redeployed:SOURCE`).
  */
 export const redeployed: PreflightRule = {
   name: NAME,

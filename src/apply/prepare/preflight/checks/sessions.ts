@@ -4,7 +4,9 @@ import type { PreflightContext, PreflightFinding, PreflightRule } from "./check.
 import { failed, fine } from "./finding.js";
 import { say } from "./messages.js";
 
-/** Each host of the fleet gives a session for probes and one for changes. */
+/**
+ * @preflight `sessions`: Each host that the run needs accepts a login, for probes and for changes. Cannot be waived.
+ */
 export const sessions: PreflightRule = {
   name: "sessions",
   // A rollback has asked the hosts that it changes for its records, and must not wait for the others.

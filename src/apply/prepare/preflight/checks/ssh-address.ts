@@ -16,7 +16,10 @@ const SCRIPT = `set -- \${SSH_CONNECTION:-}
 sockets=$(ss -Hltn "sport = :\${4:-22}" 2>/dev/null || netstat -ltn 2>/dev/null) || exit ${NO_TOOL}
 printf '%s\\n' "$sockets" | awk -v port=":\${4:-22}$" 'sub(port, "", $4) { print $4 }' | tr -d '[]' | grep -v -e '^127\\.' -e '^::1$' || :`;
 
-/** No SSH server listens only on addresses that the change takes away (`ListenAddress`, sshd_config(5)), and no proxy command needs one. */
+/**
+ * @preflight `ssh-address`: No removed address is needed by sshd's `ListenAddress` (`ssh-address:HOST`) or by a
+ * `ProxyCommand` (`proxy-ADDRESS`).
+ */
 export const sshAddress: PreflightRule = {
   name: "ssh-address",
   appliesTo: ["proved", "guarded", "rollback"],

@@ -18,6 +18,9 @@ const WELL = "The config files that the run reloads contain no setting that is n
 /**
  * The files on the hosts contain nothing that a reload would load beyond the plan. The plan has only seen their copies, and someone may
  * have edited or added a file since.
+ *
+ * @preflight `unloaded-lines`: A reload would load no setting beyond the plan
+ * (`configuration-not-in-force:HOST:SETTING`).
  */
 export const unloadedLines: PreflightRule = {
   name: "unloaded-lines",

@@ -8,7 +8,10 @@ import type { PreflightContext, PreflightFinding, PreflightRule } from "./check.
 import { askAll, failed, fine, nameOf, notApplicable, warning } from "./finding.js";
 import { say } from "./messages.js";
 
-/** Exactly one host answers for each cluster's virtual address, as seen from two or more hosts. */
+/**
+ * @preflight `virtual-address`: Exactly one host answers for each cluster's virtual IP (`vip-holders:ADDRESS`). If
+ * keepalived's address moves, keepalived is running and has an instance for it alone (`unmovable-vip:HOST`).
+ */
 export const virtualAddress: PreflightRule = {
   name: VIRTUAL_ADDRESS,
   isSkippable: true,

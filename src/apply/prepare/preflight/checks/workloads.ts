@@ -2,7 +2,10 @@ import { WORKLOADS } from "../../workloads/survey-workloads.js";
 import type { PreflightRule } from "./check.js";
 import { askAll, warning } from "./finding.js";
 
-/** Only root can enter the network of a pod. */
+/**
+ * @preflightWarning `workloads`: The login on nodes is root, which the probes from pods need. Skipping the check also
+ * skips those probes.
+ */
 export const workloads: PreflightRule = {
   name: WORKLOADS,
   isSkippable: true,
