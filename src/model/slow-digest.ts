@@ -5,8 +5,11 @@ import { memoized } from "./memoized.js";
 const SLOW = "scrypt:";
 
 /**
- * The digest for a text with a secret. Whoever knows the rest of the text can try passwords against it, so each try costs 16 MiB and tens
- * of milliseconds (RFC 7914). That rest is the salt: a random one would give each plan of the same change another digest.
+ * The digest for a text with a secret. Whoever knows the rest of the text can try passwords against it, so each try
+ * costs 16 MiB and tens of milliseconds (RFC 7914).
+ *
+ * The salt is fixed on purpose: with a random one, each plan of the same change would have another digest. The rest of
+ * the text does the work of a salt, because it is hashed together with the secret.
  */
 export const slowDigestOf = memoized(
   (text: string): string =>

@@ -15,15 +15,19 @@ type Decide = (request: VerdictRequest, change: OpenedChange) => DecidedChange;
 const MAX_REFUSALS = 4;
 
 /**
- * Decides a change with all its objections. One can hide others, because no order is searched while it stands. So the change is decided
- * again as if what can be waived were, until nothing new turns up. Only the operator's own names lead to a plan.
+ * Decides a change with all its objections, so that the operator need not find them one run at a time. An objection can
+ * hide others, because no order is searched while it stands. So the change is decided again as if each waivable
+ * objection were accepted, until nothing new turns up.
+ *
+ * Those later rounds only collect objections. If any round has one that the operator has not accepted, the result is
+ * that of the first such round, and never the plan that a later one has found.
  */
 export function collectObjections(
   request: VerdictRequest,
   change: OpenedChange,
   decide: Decide,
 ): DecidedChange {
-  // A pull request must not accept its own losses.
+  // The `accept` of the start counts, and not that of the target: a pull request must not accept its own losses.
   const given = [...(request.accepted ?? []), ...(change.before.fleet?.accept ?? [])];
   const assumed = new Set<string>();
   const listOpen = (result: DecidedChange): readonly Objection[] =>
@@ -89,7 +93,11 @@ function isNamed({ name: own }: Pick<Objection, "name">, name: string): boolean 
   return own === name || nameForAnyHost(own) === name;
 }
 
-/** A name becomes an invariant only if its flow is harmed, so that a mistyped one takes nothing from the gates. */
+/**
+ * Whether the change harms the flow that an accepted name stands for. Only then does the name become an invariant,
+ * which exempts that flow from the gates too. Otherwise a mistyped name would switch off the probes of a flow that must
+ * keep working.
+ */
 function isConcerned(result: DecidedChange, name: string, { accepted = [] }: VerdictRequest): boolean {
   // What a guarded step loses is not known.
   if (result.outcome.kind === "guarded" && accepted.includes(name)) return true;
@@ -115,8 +123,9 @@ function isAbout({ uses = [], packets = [] }: Caveat, name: string): boolean {
 }
 
 /**
- * If a refusal stands that cannot be waived, only the flow to another machine may remove it: a lost route goes with that name. Between
- * hosts, the invariant would also free the way in and the cluster's flows.
+ * The names that the next round may assume. While a refusal stands that cannot be waived, only the names of flows to
+ * machines outside the fleet are left. Such a name may rightly remove the refusal, as when the route to that machine
+ * goes with it. The name of a flow between hosts would also exempt the operator's login and the cluster's own traffic.
  */
 function withoutUnsafe(
   names: readonly string[],

@@ -36,7 +36,10 @@ export function listOtherFlags(whole: SearchedChange): readonly string[] {
   return [...new Set([...findOtherFlags(whole, restarted).values()].flat())];
 }
 
-/** No lease can be proved. The planner can tell the rest if it only had to leave out the hosts that turn DHCP on or off. */
+/**
+ * Whether the proof has left out only hosts that turn DHCP on or off. What a lease will bring cannot be proved, so
+ * those hosts keep their old files in the proof. That is known work as long as no other host had to be left out.
+ */
 function isProvedBesideClients(whole: SearchedChange, guarding: Guarding): boolean {
   const clients = findOtherClients(whole);
   const held = "held" in guarding ? guarding.held : [];

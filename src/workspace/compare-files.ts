@@ -63,7 +63,11 @@ export function compareHeldFiles(wanted: WantedFiles): readonly ComparedFile[] {
   });
 }
 
-/** A host that has gone back to a version before the last one that it is known to have had is not merely behind. */
+/**
+ * Whether a host only lacks later edits of the checkout. The commits are searched from the newest on. If the host's
+ * version comes first, the host is behind. If a version that it is known to have had comes first, someone has put an
+ * older file back since, and that is drift.
+ */
 function isBehind(
   { digest, known }: Difference,
   wanted: string | null,
@@ -81,7 +85,8 @@ function listDifferences({ fleetFile, fleet, tree, snapshot }: WantedFiles): rea
   const held = listHeldFiles(snapshot, fleet);
   const applied = readAppliedFiles(snapshot);
   const shared = readSharedDigests(dirname(fleetFile));
-  // Once a host has had the checkout's version, no earlier one is an excuse. That may have been in a colleague's run.
+  // If a host is known to have had the wanted version, perhaps from a colleague's run, only that one counts as known.
+  // Otherwise a hand edit back to an older version would pass for a host that is merely behind.
   const knownOf = (path: string, agreed?: string | null) => {
     const [wanted, known] = [
       maskedDigest(tree, path),

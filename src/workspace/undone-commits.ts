@@ -72,7 +72,11 @@ function commitOf(fleet: string, end: string | null): string | null {
   return findCommit(fleet, isWorking ? "git:HEAD" : end);
 }
 
-/** A branch may have an edit without its commit, after a cherry-pick or a squash. Then no line of that edit is as it was before. */
+/**
+ * Whether `planned` lacks some of the edit from `old` to `newer`. The commits alone do not tell, because a branch may
+ * have the edit from a cherry-pick or a squash. So the lines are counted: the edit is missing if a line that it adds or
+ * removes occurs in `planned` just as often as in `old`.
+ */
 function lacksEdit(old: string, newer: string, planned: string): boolean {
   const [before, after, target] = [countLines(old), countLines(newer), countLines(planned)];
   return [...before.keys(), ...after.keys()].some(

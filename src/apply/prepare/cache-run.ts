@@ -20,7 +20,7 @@ export function readCachedRun({ folder, entries }: RecordedRun): CachedRun | nul
       base,
       chain: extendShared([base.begin], entries),
       isOwn: !isCopy(folder),
-      isWitness: !isElsewhere(folder, entries.length),
+      isWrittenHere: !isElsewhere(folder, entries.length),
     }
   );
 }

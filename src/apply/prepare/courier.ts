@@ -64,8 +64,9 @@ export function buildCourier(
 }
 
 /**
- * The first host is claimed first, so the run can be fetched from then on. One that does not change stays reachable whatever the run does.
- * Routers have little space.
+ * Chooses the hosts that keep the whole run. The first host by name is one, because a run claims it first, so the run
+ * can be fetched from its first request on. A host that the run does not change is another, because it stays reachable
+ * whatever goes wrong. Routers have little space, and are chosen only if there are too few other hosts.
  */
 function chooseKeepers(hosts: readonly HostId[], program: RunProgram): readonly HostId[] {
   const isSmall = (host: HostId): boolean =>

@@ -92,7 +92,11 @@ async function askLatest(own: OwnFleet | null, ofRun: Asked | null): Promise<Fle
   return own && askHistory(own, ofRun ?? hostsOfFleet(own, null));
 }
 
-/** A run that lost the race for the hosts would hide the one that has them. Without a run, the empty name sorts before all. */
+/**
+ * The run that a command without a name means. If two runs start at once, one ends as `locked` without having changed
+ * anything. It may be the newer one, and must not hide the run that has the hosts. Without any run, the result is
+ * empty, which sorts before every name.
+ */
 function findLatest(history: FleetHistory | null): string {
   return history?.runs.findLast(({ state }) => state !== "locked")?.runId ?? "";
 }

@@ -60,6 +60,7 @@ export function reachCopy(
     return head !== undefined && isOfRun(head, run, settledTurn) ? null : say.differs(host);
   };
   return {
+    // The plan adds addresses to dial, and it came from the hosts. So it is used only if two of them vouch for it.
     ...reachFleet(fleet, reach, agreeing.length > 1 ? plan : null),
     requestTimeoutMs: run.program.policy.requestTimeoutMs,
     admit,

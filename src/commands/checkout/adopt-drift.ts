@@ -70,7 +70,8 @@ function listDrift({ fleet, fleetFile }: Checkout, snapshot: string): readonly D
   const drifted = compareHeldFiles({ fleetFile, fleet, tree, snapshot }).filter(({ isDrift }) => isDrift);
   const head =
     drifted.length > 0 && findCommit(fleetFile, "git:HEAD") ? openTree(fleetFile, "git:HEAD") : null;
-  // Without a known version, a commit at least keeps the text that is replaced.
+  // Only a file without edits of the operator may be replaced. If no earlier version of the host is known, that cannot
+  // be told. The file is then replaced only if it is as in the last commit, from which it can be restored.
   const isUnedited = ({ path, known }: ComparedFile): boolean => {
     const own = maskedDigest(tree, path);
     if (own === null) return true;

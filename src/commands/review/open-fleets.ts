@@ -49,7 +49,11 @@ export function openFleets(named: string | undefined, commit: string): ReviewedF
   return { file, base: old.value, head, state: textAt(commit) === textAt(null) ? "same" : "edited", ...rest };
 }
 
-/** A guess from the new files would take a wrong gateway or subnet for new wiring, so it counts only if hosts or files come or go. */
+/**
+ * Guesses the fleet on both sides, and uses the guess from the base for both if it can. A guess derives the wiring from
+ * the addresses. One from the new files would take a mistyped gateway or subnet for new wiring, and the mistake would
+ * pass. So it is used only if hosts or files come or go.
+ */
 function guessFleets(commit: string): ReviewedFleets {
   const name = nameOf(".");
   const tree = orFail(openTree(FLEET_FILE, commit));

@@ -37,7 +37,11 @@ export function renumberHostsFile(
   return findIps(old).some(({ ip }) => ofApi.includes(ip)) ? null : file;
 }
 
-/** When a kubeadm node moves, it rewrites the line of its API's name itself. No file in the checkout tells which line that is. */
+/**
+ * The addresses that may stand for the API of a kubeadm cluster whose servers move. A node rewrites the line of its
+ * API's name in /etc/hosts by itself when it moves. No file in the checkout tells which line that is, so a file that
+ * has any of these addresses is not edited at all.
+ */
 function listApiAddresses({ id }: HostAim["host"], { fleet, aims, moves }: Renumbering): readonly Ip[] {
   const cluster = fleet.clusters.find((each) => each.distribution === "kubeadm" && roleOf(each, id) !== null);
   if (cluster === undefined) return [];

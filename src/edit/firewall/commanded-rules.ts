@@ -83,6 +83,8 @@ function listCalls(script: string): readonly Call[] {
     if (/^(?:ba|da)?sh$/.test(tool) && /^-[a-z]*c$/.test(words[0] ?? ""))
       return listCalls(words[1] ?? "").map((call) => ({ ...call, isCertain: call.isCertain && runs }));
     if (!TOOL.test(tool) || ONLY_LOADS.test(text)) return [];
+    // A later restore replaces whatever a call of iptables has done. Without that exception, a flush that a restore
+    // follows would be taken for the end of all rules.
     const isCertain = runs && !/[$`]/.test(text) && !(at < restored && tool.includes("tables"));
     return [{ tool, words, isCertain, source: { file: "activate", line: 1, column: 1 } }];
   });

@@ -49,7 +49,12 @@ export function withRunningRules(loaded: NetworkEnds, change: OpenedChange): Net
   return { before: add(loaded.before, ["kept", "replaced"]), after: add(loaded.after, ["kept"]) };
 }
 
-/** A node's rules from files come with a model of its cluster's, and those of iptables share their tables with other programs. */
+/**
+ * Decides what becomes of each running table. One that the files do not replace is usually kept beside their rules, as
+ * Docker's tables are beside a file of nft. In two cases it counts as described instead, and is left out. On a node,
+ * the rules from files already come with a model of the cluster's own. And a file of iptables shares its tables with
+ * the other programs, so theirs cannot stand beside it.
+ */
 function buildFateOf(target: Network, change: OpenedChange): (host: HostId, table: FilterTable) => Fate {
   const copied = listCopiedFiles(change);
   return (host, table) => {

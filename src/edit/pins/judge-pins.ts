@@ -36,6 +36,8 @@ export function judgePin(word: StaleWord, change: ScannedChange): Effect {
   if (isOpenSocket(pin)) return hasClients(word, change) ? "cuts-off" : "may-cut-off";
   if (kind === "resolver" && mayBeRewritten(word, change)) return "may-cut-off";
   const span = parseSpan(old);
+  // A setting that points at one address simply breaks. A list of clients or peers, or a range, can hold the old and
+  // the new address at once, so the operator may have prepared it already.
   const mayNameBoth = ALLOW_LISTS.includes(kind) || kind === "bgp-peer" || span?.from !== span?.to;
   if (span === null || !mayNameBoth) return "cuts-off";
   const movers = [...change.losses.moves.values()]
@@ -47,7 +49,11 @@ export function judgePin(word: StaleWord, change: ScannedChange): Effect {
   return isKnown || isForwardedTo(word, change.before) ? "cuts-off" : "may-cut-off";
 }
 
-/** The old address stays in `tls-san` on purpose. The others only keep someone out, wait for a client, or serve the operator's own typing. */
+/**
+ * Whether nothing would follow a stale reference, so that it must not stop a plan. The old address stays in `tls-san`
+ * on purpose. A deny-list only keeps someone out. A DHCP reservation for an address that its owner gives up has no
+ * client left. `known_hosts` and a workstation's /etc/hosts serve only what the operator types.
+ */
 function isIdle({ pin, kind, old }: StaleWord, change: ScannedChange): boolean {
   const { key = "", place } = pin;
   if (kind === "known-hosts" || /tls-san|extraSANs|^deny$/.test(key) || place.endsWith("hosts.deny"))
@@ -97,7 +103,11 @@ export function listSiblings(pin: Pin, host: string, searched: readonly Searched
     .filter((ip) => !own.includes(ip) && own.some((each) => isIPv6(each) === isIPv6(ip)));
 }
 
-/** A program on a node that only its cluster talks to is most likely a pod, which is replaced. One with several sockets may open more. */
+/**
+ * Whether an open socket has a client that would certainly lose it. Two kinds of program do not count. One on a node
+ * that only its own cluster talks to is most likely a pod, which the run replaces. One that also listens on other
+ * addresses may open a socket for the new address by itself.
+ */
 function hasClients({ pin, old }: StaleWord, { before, searched }: ScannedChange): boolean {
   const clusters = before.fleet?.clusters ?? [];
   const isOfCluster = (ip: Ip): boolean =>

@@ -39,7 +39,9 @@ const compile = memoized((pattern: string): RegExp => {
     .map(({ type, output, value }) => (type === "star" ? "\0" : (output ?? value)))
     .join("")
     .split("\0");
-  // picomatch's own expression tries every length of every star, which takes exponential time. Only the last one needs that.
+  // picomatch's own expression tries every length of every star, which takes exponential time. Only the last star needs
+  // that: for the others, the first place where the following part fits is always good enough. `(?=(X))\1` matches X
+  // once and never backtracks into it, like the atomic group that JavaScript lacks.
   const rest = others.map((part, at) =>
     at === others.length - 1 ? `[^/]*${part}` : `(?=([^/]*?${part}))\\${at + 1}`,
   );

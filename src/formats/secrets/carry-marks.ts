@@ -20,6 +20,10 @@ export function carryMarks(path: string, text: string, versions: readonly string
   return lines.filter((line) => marked.includes(line)).length < own.length ? null : lines.join("\n");
 }
 
+/**
+ * The lines whose mark the operator has put there. Each mark is replaced by a sample, and the text is masked again. A
+ * mark that comes back is the program's own. Where it does not, the program would leave the real secret readable.
+ */
 function listMarkedByHand(path: string, text: string): readonly string[] {
   if (!text.includes(SECRET_MARK)) return [];
   const again = maskSecrets(path, text.replaceAll(SECRET_MARK, SAMPLE)).split("\n");

@@ -98,6 +98,10 @@ function isLogin(word: string, before: string, after: string): boolean {
   );
 }
 
+/**
+ * Whether a word is a password by its looks. A few shapes are enough alone, such as `Otter-Quilt-5521`. The others
+ * could as well be names of hosts or products, so they need a word about logins before them, or a word such as `was`.
+ */
 function isPassword(word: string, before: string, isHinted: boolean, isOdd: boolean): boolean {
   if (word.length < 6 || !/\d/.test(word) || !/[a-z]/.test(word)) return false;
   if (isName(word) || BEFORE_NAME.test(before)) return false;

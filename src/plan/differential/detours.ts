@@ -12,7 +12,10 @@ interface Detours {
   readonly sources: readonly Ip[];
 }
 
-/** Takes every host that is the gateway of some route for such a router. */
+/**
+ * Finds those rules and sources. Any host that is the gateway of some route, before or after the change, counts as such
+ * a router.
+ */
 export const findDetours = memoized(({ hosts }: ComparedSides): Detours => {
   const states = hosts.flatMap(({ before, after }) => [before, after]);
   const gateways = new Set(

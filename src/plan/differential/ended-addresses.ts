@@ -45,6 +45,8 @@ export function findOtherIdentity(
     return { mac: host && linkOf(host, name)?.mac, ...identity };
   });
   if (was === undefined || is === undefined) return null;
+  // If the address is known, it shows by itself whether it was made from the MAC address (EUI-64), whatever the files
+  // say.
   const isOfMac =
     ip === null
       ? was.mode === "mac"

@@ -38,11 +38,18 @@ export interface HostKinds extends PacketKinds {
   readonly bystanders: ReadonlySet<number>;
 }
 
-/** Sorts the hosts into groups and kinds. */
+/**
+ * Sorts the hosts by how alike they are, so that a large fleet need not be compared host by host.
+ *
+ * Hosts of one *group* are alike for every packet, so one sends for all. A *kind* is wider: its hosts may differ in
+ * their far routes and in the ports that they open for themselves, which few packets meet. The `main` kinds are wider
+ * still, and also ignore side links, such as a storage NIC that only some hosts have.
+ */
 export function findHostKinds(sides: ComparedSides): HostKinds {
   const { hosts, networks } = sides;
   const [staged, { segments }] = [hosts.map(asStaged), networks.before.snapshot];
-  // The classes know neither the new cables, nor where NAT sends ports other than a cluster's.
+  // The wider kinds rest on the classes of hosts. Those know only the old cables, and where NAT sends a cluster's own
+  // ports. So with new wiring or any other NAT, each kind is just one group.
   const isPlain =
     isSameValue(segments, networks.after.snapshot.segments) &&
     hosts.every(({ before, after }) =>

@@ -60,7 +60,10 @@ function joinPorts(
   });
 }
 
-/** A default route stands for the internet, and not for the networks that have a name of their own. */
+/**
+ * Leaves out each network that another one covers. A default route is the exception: it stands for the internet, so a
+ * lost network such as 10.8.0.0/16 is still listed beside it.
+ */
 function outermost(networks: readonly Prefix[]): readonly Prefix[] {
   const kept: Prefix[] = [];
   for (const network of networks.toSorted(comparePrefixes)) {

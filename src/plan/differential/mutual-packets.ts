@@ -9,9 +9,12 @@ import { listOutcomes } from "./send.js";
 import { type ComparedSides, type HostPair, pairOf } from "./sides.js";
 
 /**
- * The packets of what hosts need of each other. Trying every pair would take too long, so the first and the last client in each group send
- * for it. The first server of a group stands for the others too, which follow only if it adds to `countLosses`: each address that is lost
- * needs its own name.
+ * The packets of what hosts need of each other. Trying every pair would take too long, so only the first and the last
+ * client of each group send.
+ *
+ * Of the servers that are alike, only the first is tried at first. If it loses nothing, neither do the others. If it
+ * does, which shows in `countLosses`, the others are tried too, because each lost address needs its own name for
+ * `--accept`. So the caller must judge each packet before it takes the next.
  */
 export function* listMutualPackets(
   sides: ComparedSides,
@@ -28,7 +31,7 @@ export function* listMutualPackets(
     const held = pairOf(sides, host)?.before.addresses.map(({ ip }) => ip) ?? [];
     return `${groupOf.get(host)} ${addresses.map((ip) => held.indexOf(ip))} ${evidence.kind} ${port?.number}`;
   };
-  for (const use of sides.mutual.filter(isLogin)) yield* listLogins(sides, use);
+  for (const use of sides.mutual.filter(isLogin)) yield* listLoginPackets(sides, use);
   for (const alike of grouped(
     sides.mutual.filter((use) => !isLogin(use)),
     keyOf,
@@ -60,7 +63,7 @@ function send(sides: ComparedSides, use: MutualUse, sender: HostPair, instead?: 
 }
 
 /** One way in is enough, so the logins to a host are tried only if rules block all of them afterwards. */
-function listLogins(sides: ComparedSides, use: MutualUse): readonly PacketClass[] {
+function listLoginPackets(sides: ComparedSides, use: MutualUse): readonly PacketClass[] {
   const clients = use.clients.filter((id) => id !== use.host);
   const later = ownAddresses(pairOf(sides, use.host)?.after).map(({ ip }) => ip);
   const mayWork = (world: World, addresses: readonly Ip[], from = clients): boolean =>
@@ -77,8 +80,10 @@ function listLogins(sides: ComparedSides, use: MutualUse): readonly PacketClass[
   if (later.length === 0 || mayWork(sides.after.world, later)) return [];
   // SSH falls back on IPv4. If that is lost too, it has the name.
   const ofIpv4 = use.addresses.filter((ip) => familyOf(ip) === IPV4);
+  // SSH falls back on IPv4, so a login that works there is not lost with IPv6. If IPv4 is lost too, the comparison of
+  // that family names the loss.
   if (sides.family !== IPV4 && mayWork(ipv4StartOf(sides), ofIpv4)) return [];
-  // The planner speaks for those that have no route.
+  // Only a loss by firewall rules is reported here. The planner reports a client that has no route left.
   const routed = clients.filter((id) => mayWork(sides.after.routing, later, [id]));
   return routed.flatMap((id) => {
     const sender = pairOf(sides, id);

@@ -54,7 +54,11 @@ export function listForeignChains(
   });
 }
 
-/** The own chains that packets may pass elsewhere than on input. Another program may jump to any that the input hook does not lead to. */
+/**
+ * The own chains that may see other packets than those for the host itself. A chain counts as inbound only if the input
+ * hook leads to it, and nothing else may. Other programs' chains are not followed, so any chain that the input hook
+ * does not reach may be one that they jump to, as Docker does to `DOCKER-USER`.
+ */
 function findPassing(table: FilterTable): ReadonlySet<string> {
   const own = table.chainNames().filter((name) => !FOREIGN_CHAIN.test(name));
   const rulesOf = (name: string) => (FOREIGN_CHAIN.test(name) ? [] : table.chain(name)?.rules);

@@ -4,8 +4,11 @@ import { isAllOwn } from "./own-chains.js";
 import type { Walked } from "./send.js";
 
 /**
- * The same host without its plain filters: those of its own tables that only pass or drop IPv4 packets, by their ports and by what
- * `describeSights` says of them.
+ * The same host without its plain filters: those of its own tables that only pass or drop IPv4 packets, by their ports
+ * and by what `describeSights` says of them.
+ *
+ * This saves trying a class port by port. It is first sent once without these filters. If they would see the same
+ * before and after the change, they treat each port the same on both sides too.
  */
 export const withoutPlainFilters = memoized((host: Host): Host => {
   const firewall = host.firewall && !host.isIpv6View ? dropPlainTables(host.firewall) : host.firewall;

@@ -19,8 +19,10 @@ interface Twins {
   /** Tries one of all twins. The others follow only if it is harmed, so that each loss is listed with its own hosts and ports. */
   readonly skipHarmless: (space: AddressSpace) => Selection;
   /**
-   * After that pass, tries the twins of watched classes from or to the first and last host of a kind, if its label is not that of the host that stood for it. null if
-   * there is no such host.
+   * After that pass, selects what the intermediate states need in addition. Hosts of one kind are alike at both ends,
+   * but may move in different phases, so one cannot stand for another in between. `labelOf` tells when a host moves. If
+   * the first or last host of a kind moves at another time than the one that was tried, its twins of the watched
+   * classes are selected. null if there is no such host.
    */
   readonly selectApart: (labelOf: (host: HostId) => string) => (() => Selection) | null;
 }
@@ -63,7 +65,10 @@ function isFirst(seen: Set<string>, name: string): boolean {
   return seen.size < seen.add(name).size;
 }
 
-/** Those hosts, with their labels. */
+/**
+ * The first and the last host of each kind, with their labels, if a host that was tried in their place has another
+ * label.
+ */
 function findLate(
   { hosts }: ComparedSides,
   { kinds, main }: HostKinds,

@@ -25,8 +25,12 @@ export function buildChooseHarms(
 }
 
 /**
- * A lost ping between hosts is refused or named by the planner, which also knows what was measured. That to a retired router is not, nor
- * one under rules that the planner has not seen.
+ * Whether the planner reports this loss, so that it must not be reported twice. The proof covers pings between hosts,
+ * and the planner also knows which of them were measured to fail already.
+ *
+ * Two lost pings stay here. The planner exempts the ping of a retired router. And it knows only the present firewall
+ * rules, so it misses a ping that new ones drop. The comparison under new rules is the one that has pings among its
+ * uses.
  */
 function isLeftToPlanner(
   { before: { world }, mutual }: ComparedSides,
@@ -40,8 +44,11 @@ function isLeftToPlanner(
 }
 
 /**
- * If a file names no port, only the loss of all counts. A server may admit its clients by address, as storage does. The cluster uses
- * certificates, and the class of a DNS server is named anyway.
+ * Whether a harm counts for these packets. If a file names a machine but no port, only the loss of all ports counts.
+ *
+ * A harm with `was` is a new source address. It matters because a server may admit its clients by address, as storage
+ * does. So it counts for an open connection and for a mount. It does not count for the cluster's ports, which use
+ * certificates. Nor does it for a use such as a DNS server, since the class of that address reports it anyway.
  */
 function matters(
   sides: ComparedSides,

@@ -75,7 +75,11 @@ export function listStates({ change }: ProvedOutcome, phases: readonly Phase[]):
   return statesOf(change.before, phases, new Map(change.changes.map((each) => [each.host, each])));
 }
 
-/** Only the first phase that removes an address is divided; or all removals wait until all additions are made. */
+/**
+ * Two other orders of the same commands, with a point at which old and new addresses both exist. The first changes
+ * less: it divides only the first phase that removes an address. In the second, all removals wait until all additions
+ * are made.
+ */
 function listOtherOrders({ phases, change }: ProvedOutcome): readonly (readonly Phase[])[] {
   const stops = new Map(change.changes.map((each) => [each.host, findFirstRemoval(each)]));
   const first = phases.findIndex(({ steps }) =>

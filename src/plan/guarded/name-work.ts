@@ -69,7 +69,11 @@ function findResolverWork(host: FleetHost, naming: Naming): readonly NameWork[] 
   return needs.length === 0 ? [] : [{ host, kind: "resolver", files, swaps, needs }];
 }
 
-/** Pairs the servers that a host drops with those that it adds, in their order. If some get no partner, those that stay alive do not. */
+/**
+ * Pairs the DNS servers that a host drops with those that it adds, in their order. If it drops more than it adds, only
+ * the servers that go away with the change get a successor. The others still answer, so they can wait for the new
+ * files.
+ */
 function pairServers(
   before: readonly DnsConfiguration[],
   after: readonly DnsConfiguration[],
@@ -99,14 +103,24 @@ function findHostsWork(host: FleetHost, naming: Naming): readonly NameWork[] {
   return [{ host, kind: "hosts", files, swaps: [], needs: [...needs, ...reachOne(host.id, added, naming)] }];
 }
 
-/** Addresses that move together share their path, and a flow to each would cost the square of the fleet. */
+/**
+ * The need to reach one of these addresses, which stands for all. Addresses that move together share their path. If
+ * every host tried every address of its /etc/hosts, the work would grow with the square of the fleet.
+ */
 function reachOne(from: HostId, addresses: readonly Ip[], { end }: Naming): readonly AddressNeed[] {
   const own = new Set(fixedAddresses(end.hosts.get(from)).map(({ ip }) => ip));
   const ip = addresses.find((each) => !own.has(each));
   return ip === undefined ? [] : [{ ip, from }];
 }
 
-/** The clients of a server that moves rely on the first entry, so that needs little. The second asks for all addresses in its records too. */
+/**
+ * The work of a host's dnsmasq, as two entries. The window is the point that suits the most entries, and drops the
+ * others.
+ *
+ * The first entry has the files. The server's clients depend on it, so it needs as little as possible: if the server
+ * moves, only its own old and new addresses. The second has no files, and needs all addresses in the changed records
+ * too. It only makes the window prefer a point at which those exist as well.
+ */
 function findServerWork(host: FleetHost, naming: Naming): readonly NameWork[] {
   const { start, end, isMet } = naming;
   const all = listServerFiles(host, naming);
@@ -116,12 +130,13 @@ function findServerWork(host: FleetHost, naming: Naming): readonly NameWork[] {
     fixedAddresses(hosts.get(host.id)).map(({ ip }) => ip),
   );
   const moved = [...had.filter((ip) => !has.includes(ip)), ...has.filter((ip) => !had.includes(ip))];
-  const isDeaf =
+  // With `bind-interfaces`, dnsmasq answers on a new address only after a restart, even if its files stay the same.
+  const needsRestart =
     has.some((ip) => !had.includes(ip)) &&
     all.some(({ text }) => bindsAtStart(text ?? "")) &&
     all.every(({ text }) => listDnsmasqAddresses(text ?? "", "listen-address").length === 0);
   const follows = dropped.some((ip) => !isMet(end, { ip }) || !isMet(end, { ip, from: host.id }));
-  if (!follows && !isDeaf) return [];
+  if (!follows && !needsRestart) return [];
   const work = { host, kind: "server", swaps: [] } as const;
   const exist = (addresses: readonly Ip[]): readonly AddressNeed[] => addresses.map((ip) => ({ ip }));
   const both = [...exist([...moved, ...dropped, ...added]), ...reachOne(host.id, added, naming)];

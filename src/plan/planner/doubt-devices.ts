@@ -13,8 +13,12 @@ import { covers, FAMILIES, type Family, formatPrefix, samePrefix } from "#model/
 import type { Network, OpenedChange } from "#simulate/boot/index.js";
 
 /**
- * `init` gives a device the gateway that its own packets take. If that gateway starts to route a network through the device, the guess
- * would make a loop of it. So the device gets what it has for all that is not stated: a way that is not known, at both ends.
+ * Keeps a guess of `init` from turning a new route into a loop. `init` gives a device, such as a VPN box, the default
+ * gateway that its own packets take, and knows none of its other routes. If a change makes that gateway route a network
+ * through the device, the model would send those packets straight back.
+ *
+ * So the device gets a route to that network over its unstated way, at both ends of the change. The plan has a caveat
+ * that says so.
  */
 export function doubtDevices(change: OpenedChange): OpenedChange {
   const { before, after } = change;

@@ -72,7 +72,10 @@ function listOfferUses({ before, after }: NetworkEnds): readonly OfferUse[] {
   });
 }
 
-/** NetworkManager opens the firewall for the connections that it shares. */
+/**
+ * One client for each range and reservation that a host serves. The ranges of NetworkManager's shared connections are
+ * left out. It opens the firewall for them by itself, so rules that seem to drop their DHCP do no harm.
+ */
 function listServed(network: Network, id: HostId): readonly Served[] {
   const { dhcpRanges = [], dhcpReservations = [] } = network.configurations.get(id) ?? {};
   if (dhcpRanges.length + dhcpReservations.length === 0) return [];

@@ -19,7 +19,11 @@ export function findLackingAddresses(host: Host, addresses: readonly Address[]):
   return addresses.filter((address) => !held.has(addressText(address)));
 }
 
-/** Those of these routes that a host lacks. NetworkManager, which marks its addresses so, chooses metrics by the order in which its profiles come up. */
+/**
+ * Those of these routes that a host lacks. On an interface of NetworkManager, a route with another metric counts too,
+ * because it chooses metrics by the order in which its profiles come up. Such an interface is known by the flag
+ * `noprefixroute`, which NetworkManager sets on its addresses.
+ */
 export function findLackingRoutes(host: Host, routes: readonly Route[]): readonly Route[] {
   const held = groupBy(host.routes, ({ destination }) => destination.address);
   const unsure = new Set(

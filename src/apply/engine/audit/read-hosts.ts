@@ -38,9 +38,12 @@ export async function readHosts(
 }
 
 /**
- * TCP agrees on a segment size when it connects, and a link drops larger frames without a word, so older connections would hang at their
- * next long request. A narrowed host may be this machine or a jump host, so the others' are replaced too, but not after each host of a
- * phase that goes one by one.
+ * Logs in again after a host has lowered an MTU. TCP agrees on a segment size when it connects, and a link silently
+ * drops larger frames. An older connection would therefore hang at its next long request.
+ *
+ * The narrowed host may be this machine or a jump host, which all connections pass. So a run in lock-step replaces
+ * those to every host. A run that goes host by host would have to do that after each one, and replaces only those to
+ * the narrowed hosts.
  */
 async function replaceConnections(run: RunContext, narrowed: readonly HostId[]): Promise<void> {
   if (narrowed.length === 0) return;

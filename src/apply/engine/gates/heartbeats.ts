@@ -3,7 +3,9 @@ import type { RunContext } from "../rounds/context.js";
 import { waitUntil } from "../rounds/wait-until.js";
 import { messages } from "../wording/messages.js";
 
-/** After this long, the status of a node tells as much as its Lease. */
+/**
+ * The longest wait for Leases. By then Kubernetes has marked a silent node as not ready, which the health check sees.
+ */
 const NODES_MS = 60_000;
 
 /** For pods whose probes are rare or keep failing, and for logs that keep complaining. */

@@ -18,8 +18,9 @@ const TIMES = 3;
 export const LASTING_MS = 10_000;
 
 /**
- * An earlier gate may have passed without sending anything over what its phase set off, such as a link that had no address yet. STP, the
- * slowest of these, takes 50 s. A cluster may take any time.
+ * For how long a gate still waits for what an earlier phase has set off. The gate of that phase does not show that it
+ * is over: a new link that had no address yet carried no probe, so STP may still block it. STP takes 50 s, and is the
+ * slowest of these. The limit does not apply to a cluster, which may take any time to recover.
  */
 const AFTER_EARLIER_PHASE_MS = 60_000;
 
@@ -52,8 +53,8 @@ export function watchFailures(program: RunProgram, phase: RunPhase, nowMs: numbe
   let streaks = new Map<string, { readonly sinceMs: number; readonly times: number }>();
   return (disagreements, startedMs) => {
     const failing = disagreements.flatMap(({ cell, observed }) => (observed === "not-measured" ? [] : cell));
-    const excuses = findAwaited(failing, startedMs - nowMs);
-    const names = failing.flatMap(({ from, to }, index) => (excuses[index] ? [] : `${from} ${to}`));
+    const awaited = findAwaited(failing, startedMs - nowMs);
+    const names = failing.flatMap(({ from, to }, index) => (awaited[index] ? [] : `${from} ${to}`));
     streaks = new Map(
       names.map((name) => {
         const { sinceMs = startedMs, times = 0 } = streaks.get(name) ?? {};
@@ -62,7 +63,7 @@ export function watchFailures(program: RunProgram, phase: RunPhase, nowMs: numbe
     );
     const [longest] = [...streaks.values()].sort((one, other) => other.times - one.times);
     if (longest === undefined)
-      return excuses[0] ? { kind: "awaiting", awaited: excuses[0] } : { kind: "open" };
+      return awaited[0] ? { kind: "awaiting", awaited: awaited[0] } : { kind: "open" };
     const { sinceMs, times } = longest;
     return { kind: times >= TIMES && startedMs - sinceMs >= LASTING_MS ? "lasting" : "failing", sinceMs };
   };
@@ -85,6 +86,8 @@ function buildFinder(program: RunProgram, phase: RunPhase): FindAwaited {
     const pending = [
       ...own,
       ...earlier.filter(({ podNetworks }) => isRecent || podNetworks !== undefined),
+      // While an elected address fails, so may what is served behind it, such as DNS. With `podNetworks` set, the
+      // election excuses the probes that may need the cluster, but not the ping of a host.
       ...(failing.some(isElected) ? [{ ...ELECTION, podNetworks: [] }] : []),
     ];
     return failing.map((cell) =>

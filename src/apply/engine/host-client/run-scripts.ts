@@ -33,7 +33,10 @@ function needsOf(hosts: readonly HostId[], scripts: readonly string[]): readonly
   return [...new Set(hosts)].flatMap((host) => scripts.map((script): Need => [host, script]));
 }
 
-/** A built-in command gives a name that is no script's, which the installation ignores. */
+/**
+ * The scripts that a step may call. Every command is listed as if it were a script, which gives names such as
+ * `steps/ip.sh`. That does no harm, because the installation ignores a name for which there is no script.
+ */
 function listOfStep({ forward, revert, guarded, released }: HostStep): readonly string[] {
   const saves = (guarded?.activations ?? []).map(({ save = "" }) => save);
   const takesAddress = guarded !== undefined || forward.some((words) => words.includes("addr"));

@@ -7,7 +7,7 @@ import { note, type RunContext } from "../rounds/context.js";
  */
 export async function noteFailedProbes(run: RunContext): Promise<void> {
   const passed = new Set(run.program.passedBefore);
-  const probes = run.lastFailed.cells.map(nameOf).filter((name) => passed.has(name));
+  const probes = run.lastFailed.cells.map(nameOfCell).filter((name) => passed.has(name));
   if (probes.length > 0)
     await note(run, "probes-failed", probes.join(", "), { kind: "probes-failed", probes });
 }
@@ -23,10 +23,11 @@ export function listFailedProbes({ program, ports }: RunContext): readonly Cell[
   );
   const cells = program.phases
     .flatMap(({ expected }) => expected)
-    .filter((cell) => cell.expected === "delivered" && failed.has(nameOf(cell)));
-  return [...new Map(cells.map((cell) => [nameOf(cell), cell])).values()];
+    .filter((cell) => cell.expected === "delivered" && failed.has(nameOfCell(cell)));
+  return [...new Map(cells.map((cell) => [nameOfCell(cell), cell])).values()];
 }
 
-function nameOf({ from, to }: Cell): string {
+/** Must give the same text as `nameOfCell` in `prepare`, which writes `passedBefore`. */
+function nameOfCell({ from, to }: Cell): string {
   return `${from} ${to}`;
 }

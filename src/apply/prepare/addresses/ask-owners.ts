@@ -58,8 +58,12 @@ export function describeOwner({ address, mac, link }: Extract<ArpOutcome, { mac:
 }
 
 /**
- * Three other addresses, far apart in the subnet, or in the /24 around a smaller one. A proxy answers for all that have no owner, while a
- * machine with several addresses will hardly have two of them.
+ * Three addresses that probably have no owner, to tell proxy ARP from a conflict. A router with proxy ARP answers for
+ * every unused address, so its answer for the new one does not show that anyone has it. If the same MAC address answers
+ * for two of these too, it counts as a proxy.
+ *
+ * They lie far apart in the subnet, so that a machine with several addresses will hardly have two of them. A subnet
+ * smaller than a /29 has too few, so they come from the /24 around it.
  */
 export function pickUnused({ ip, length }: Pick<TakenAddress, "ip" | "length">): readonly Ip[] {
   const around = length > 29 ? 24 : length;

@@ -52,7 +52,10 @@ function findAddition(forward: readonly CommandWords[], { ip, link }: TakenAddre
   );
 }
 
-/** Addresses share a command, and so its second, if their interfaces are ready by then. */
+/**
+ * Inserts the probes into a step. Each must come after its interface is ready, and if possible before its address is
+ * added. One `address-probe` takes a second however many addresses it asks for, so addresses share one where they can.
+ */
 function withProbes(step: HostStep, addresses: readonly TakenAddress[]): HostStep {
   const { forward } = step;
   const spans = addresses

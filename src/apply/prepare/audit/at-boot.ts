@@ -95,6 +95,8 @@ export function findRuntimeFacts(
       case "resolver":
         return runtimeDns.includes(fact.link) && /^DNS (?:Servers|Domain)$/.test(fact.name);
       case "firewall":
+        // A rule that no file has may still come back. ufw loads its own chains and policies when it starts, and a
+        // container runtime such as Docker sets the policy of FORWARD to DROP.
         return (
           later === undefined &&
           !(boot.has("ufw") && / :?ufw|-j ufw| :[A-Z]+ DROP$/.test(fact.name)) &&

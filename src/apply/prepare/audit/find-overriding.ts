@@ -83,6 +83,9 @@ async function findLostByNetworkFiles(
   const read = await sources.readNetwork();
   if (read === null) return null;
   const present = facts.map(([key]) => factOfKey(key));
+  // The model of a boot does not compare metrics. If the run has only changed the metric of a route, the old route
+  // would seem to come back at boot. So a removed fact does not count while the host has one with the same subject and
+  // gateway.
   const hasTwin = (gone: AuditedChange): boolean =>
     present.some(
       (fact) =>

@@ -34,7 +34,11 @@ export const historySchema = z.object({
 export type HostHistory = Readonly<z.infer<typeof historySchema>>;
 export type FactChange = Readonly<z.infer<typeof change>>;
 
-/** If a reading fails, two actors share the time until the next one. Its changes then go to the one that comes later here. */
+/**
+ * Who is blamed if a reading fails. The next good reading then shows the changes of two actors, and nothing tells them
+ * apart. They all go to the actor that comes later in this list. For example, if the reading after a proved step fails,
+ * that step is blamed for all that changes until its host is read again.
+ */
 const BLAME: readonly HostHistory["by"][] = ["others", "proved", "unknown", "boot", "guarded"];
 
 /** The history after a host's first reading. */
@@ -87,6 +91,7 @@ export function extendHistory(
         key,
         from: old.get(key) ?? null,
         to: now.get(key) ?? null,
+        // busybox does not show who has added a route, so one of DHCP or BGP would look like the step's.
         by: by === "proved" && !reading.hasProtocols && factOfKey(key).kind === "route" ? "unknown" : by,
         reading: number,
       }),

@@ -102,12 +102,19 @@ function isOwn({ by }: FactChange): boolean {
   return by !== "others" && by !== "unknown";
 }
 
-/** A program opens its ports, and a link gets its automatic addresses, some time after whatever has started them. */
+/**
+ * Whether a fact may come some time after its cause, as when a restarted program opens its ports or a link gets a
+ * lease. The reading in which such a fact changes does not tell whose doing that was.
+ */
 function comesByItself(fact: FactName): boolean {
   return fact.kind === "listener" || isAutomaticAddress(fact);
 }
 
-/** The run's own doing counts against it, unless it is just as likely to be chance. */
+/**
+ * Sorts a difference that the plan does not state, and that appeared during a step or a trial boot. It counts against
+ * the run, except where it could as well have happened without it: a lease that arrives, a program that opens a port,
+ * or an election that moves an address. A boot is blamed only for what it loses or alters, and not for what it adds.
+ */
 function blame(difference: AuditedChange, { by }: FactChange, planned: PlannedChanges): readonly Verdict[] {
   const isNew = difference.from === null;
   if (isNew ? isAutomaticAddress(difference) : difference.name === FAILED_SETUP) return [];
@@ -126,8 +133,14 @@ function isOnlyRewritten({ kind, from, to }: AuditedChange): boolean {
 }
 
 /**
- * An activation may return before its daemon has finished. So what a guarded step has left counts as its result only if the next reading,
- * which follows the gate, still has it. A trial boot compares the interfaces, addresses and routes itself, also under new names.
+ * Whether the change `meant`, which a step has made on purpose, was undone afterwards.
+ *
+ * An activation may return before its daemon has finished, so the reading right after a guarded step can show a passing
+ * state. If the fact has changed again by the next reading, which follows the gate, that is taken for the daemon's
+ * work. A file that is back at its old content is the exception.
+ *
+ * A trial boot compares the interfaces, addresses and routes itself, and follows NICs that get new names. So after a
+ * boot only the settings of the whole host count here.
  */
 function isUndone(fact: FactName, meant: FactChange, changes: Changes): boolean {
   const later = changes.filter(({ reading }) => reading > meant.reading);
@@ -146,7 +159,10 @@ function isSettling({ kind, link, name }: FactName, { from }: FactChange): boole
   return link !== "" && from === null && ["sysctl", "option", "resolver"].includes(kind);
 }
 
-/** If the reading after a step has failed, no two readings differ in what the step added and someone else removed. */
+/**
+ * The addresses and routes that the plan adds, and that the last reading lacks. The history alone can miss them: if the
+ * reading after a step fails, and someone removes the new route before the next one, no reading has ever shown it.
+ */
 function findMissing(
   { facts }: HostHistory,
   { added }: PlannedChanges,
@@ -167,7 +183,11 @@ function isPreferred(other: AuditedChange, own: AuditedChange): boolean {
   return isSamePlace && Number(wordAfter(theirs, "metric")) <= Number(wordAfter(ours, "metric"));
 }
 
-/** A confirmation writes its files between two steps, so these are known by their content. */
+/**
+ * Judges the files that the plan writes. A host writes them when a phase is confirmed, which is outside any step, so
+ * their time would make them someone else's change. Their content decides instead: a file with the planned digest is
+ * the run's.
+ */
 function judgeFiles(
   history: HostHistory,
   { files }: PlannedChanges,

@@ -96,6 +96,7 @@ export function findPlannedChanges(
   return {
     states,
     isStatic,
+    // `ends.after` is the state after the proved phases, and a guarded step may remove what those have added.
     added: hasGuarded ? [] : listAdded(steps, ends.after),
     files: writes ? listWritten(steps) : new Map(),
   };

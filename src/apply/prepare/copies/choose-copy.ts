@@ -14,7 +14,7 @@ export interface CachedRun extends SharedRun {
   /** It began here, so no host can replace its base. */
   readonly isOwn: boolean;
   /** Its last entries were written here. */
-  readonly isWitness: boolean;
+  readonly isWrittenHere: boolean;
 }
 
 /** The version of a run that most hosts agree with. */
@@ -71,8 +71,13 @@ export function findHead(host: HostId, text: string): readonly Head[] {
 }
 
 /**
- * Whether a host's last entry is in a journal. A host that was down during a takeover may have entries that the new controller never saw.
- * It agrees too, once two witnesses know of that takeover: `settledTurn` counts the controllers up to there.
+ * Whether a host's copy fits a journal, so that the run may command that host. Usually its last entry must be in the
+ * journal.
+ *
+ * A host that was down during a takeover is the exception. It may hold entries of the old controller that the new one
+ * never saw, so its copy has forked through no fault of its own. It agrees if the takeover is confirmed, by two hosts
+ * or by one host and this machine's own journal. `settledTurn` is the number of controllers up to the last such
+ * takeover.
  */
 export function agrees(
   head: Head,
@@ -107,7 +112,9 @@ function weigh(
   cache: CachedRun | null,
 ): ChosenRun & { readonly turn: number } {
   const seqs = [...heads.values()].flatMap((head) => (isIn(head, chain) ? head.seq : []));
-  const writtenHere = cache?.isWitness ? cache.chain.findLast((entry) => isIn(entry, chain))?.seq : 0;
+  const writtenHere = cache?.isWrittenHere ? cache.chain.findLast((entry) => isIn(entry, chain))?.seq : 0;
+  // No single host is trusted, so an entry is settled only if two hosts have it or this machine has written it. That is
+  // why the second highest number counts. Later entries are kept only as far as they are credible.
   const settled = Math.max(1, writtenHere ?? 0, seqs.sort((a, b) => b - a)[1] ?? 0);
   // A controller that no host has heard of has taken nothing over.
   const reached = seqs[0] ?? 1;
@@ -120,8 +127,9 @@ function weigh(
 }
 
 /**
- * The latest entries may be on a single host, which could have made them up. It is not believed that the run has ended, that it has begun
- * again, or that another host has answered a request of which that host knows nothing.
+ * Whether to believe an entry that only one host has, and that it could have made up. Three claims need a second host:
+ * that the run has ended, that it has gone on after its end, and that another host has carried out a request. The last
+ * one is false if the copy of that other host stops before the request.
  */
 function isCredible(
   entry: JournalEntry,

@@ -40,7 +40,11 @@ export function digestOfBase({ begin, plan, ...rest }: CopyLine<"base">): string
   return sha256OfJson({ ...rest, begin: begin.hash, plan: sha256Of(plan) });
 }
 
-/** Only a file with a secret has a slow digest. The plan's own digest would let one guess as well, so it gets a new one. */
+/**
+ * Blanks the digests of the files that hold a secret, which are the only ones with a slow digest. A host that knows the
+ * rest of such a file could try passwords against it. The plan's own digest covers those digests and would confirm a
+ * guess just as well, so it is computed again from the blanked plan.
+ */
 function withholdFromPlan(text: string): { readonly plan: string; readonly planDigest?: string } {
   if (!text.includes('"scrypt:') || tryParseJson(text) === undefined) return { plan: text };
   const json: object = JSON.parse(text, (_, value) =>

@@ -37,7 +37,10 @@ export interface ProbedPod extends Pick<PodBeat, "name" | "failures"> {
   readonly probes: readonly Probe[];
 }
 
-/** A kubelet sends 25 events about a pod, some of them at its start, and then one in five minutes (client-go, events_cache.go). */
+/**
+ * From this many events on, a pod's next failed probe may cause none. A kubelet sends 25 events about a pod, and then
+ * only one in five minutes (client-go, events_cache.go). The limit here is lower, because the pod's start uses up some.
+ */
 const THROTTLED_FROM = 20;
 
 /**
@@ -71,7 +74,7 @@ export function parsePod(
   return { id, name, failures, isStatic: owner === "Node", probes };
 }
 
-/** The Leases take that long anyway. */
+/** A probe that runs this often costs no extra time, because the wait for the nodes' Leases takes as long. */
 const USUAL_SECONDS = 11;
 
 const MOST_SENT = 32;
@@ -88,8 +91,11 @@ done
 const SEND_MS = 20_000;
 
 /**
- * Sends the rare probes from a server instead of waiting for their kubelets, the rarest first. It stops at one that it cannot send or that
- * fails, as under a network policy: the others will have run by the time that one has.
+ * Sends the rare HTTP probes from a server, so that the run need not wait for their kubelets to do it.
+ *
+ * The rarest goes first, and the first one that cannot be sent or that fails ends the list. A failure proves nothing,
+ * since a network policy may admit only the kubelet. The run must then wait for the kubelet to send that probe, and all
+ * more frequent ones will have run by that time too.
  *
  * @returns those that have passed.
  */

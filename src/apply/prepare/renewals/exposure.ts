@@ -56,8 +56,12 @@ export function listAffecting(
 }
 
 /**
- * Whether the gate of a phase asks. Halfway through a change, a server may tell what only a later step makes true, so the question waits
- * for the last step that can affect it. It does not wait for mere firewalls: a lease could end meanwhile.
+ * Whether the gate of a phase asks a host about a topic. Halfway through a change, a server may hand out something that
+ * only a later step makes true, and asking then would fail a good run. So the question waits for the last phase that
+ * can affect the answer.
+ *
+ * Later steps that only load firewall rules do not put it off, because a lease could end in the meantime. Their own
+ * gates ask again.
  */
 export function isDue(
   run: Parameters<typeof listAffecting>[0],

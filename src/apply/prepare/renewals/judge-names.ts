@@ -38,7 +38,8 @@ export async function judgeName(
   // A pool of time servers gives other addresses each time, and nothing here could test them.
   if (port === null && [...before, ...now].every(isPublic)) return null;
   if (port !== null && (await answers(now, port))) return null;
-  // Without a server at the old address either, the port may be the wrong one.
+  // The port is often a guess, such as 2049 for a mount. Its silence counts only if the old address answers on it.
+  // Otherwise a ping of the new address decides.
   const isDead = (port !== null && (await answers(before, port))) || !(await answers(now, null));
   return isDead ? say.nameDead(held, now, before) : null;
 }

@@ -59,7 +59,10 @@ function listDefaults({ routes }: ServedOptions): readonly string[] {
   return routes.flatMap(({ to, via }) => (to === "0.0.0.0/0" ? via : []));
 }
 
-/** A plan lists what a server tells on all its networks, and leaves out what the server fills in by itself. */
+/**
+ * The options with a value that is neither an old one nor in the plan. The answer need not equal the plan's list: that
+ * has what a server tells on all its networks, and lacks what the server fills in by itself.
+ */
 function findUnplanned({ before, now, planned, leased }: ToldLink, source: string): readonly string[] {
   const compare = (kind: Told["kind"], what: string, read: (options: ServedOptions) => readonly string[]) => {
     const stated = planned.flatMap((each) => (each.kind === kind ? each.after : []));
@@ -139,6 +142,7 @@ async function testNewGateway(told: ToldLink, via: string): Promise<"silent" | "
   const { hosts, host, before, findHolder } = told;
   const [ip, link] = [parseIp(via), linkName(told.link)];
   if (ip === null || before.routes.some((old) => old.via === via)) return null;
+  // The length only serves to tell a proxy from an owner. Here either one is an answer, so any length will do.
   const asked = { host, ip, length: 24, link, askOn: [link], expected: [] };
   const [outcome] = await askOwners({ ...hosts, requestTimeoutMs: QUESTION_MS }, [asked]);
   if (outcome?.kind === "free") return "silent";
@@ -216,7 +220,14 @@ async function findSilent(
   return answer.ok ? (answer.value.stdout.match(/\S+/g) ?? []) : reachedInFleet.slice(0, 1);
 }
 
-/** A host sends from its newest address, unless only one of that and the destination is a unique local one (RFC 6724, rule 6). */
+/**
+ * Tests each prefix that is newly advertised. A host starts to send from its address in that prefix, so a prefix that
+ * is not routed breaks traffic although the old one still works.
+ *
+ * The new address is tried only with the destinations of its own sort, unique local or global. For the others the
+ * kernel prefers a source of their sort (RFC 6724, rule 6). A global prefix with nothing to try passes only if the plan
+ * has it.
+ */
 async function testPrefixes(told: ToldLink, source: string): Promise<readonly string[]> {
   const { hosts, host, before, now, planned, reached } = told;
   const added = now.prefixes.filter(

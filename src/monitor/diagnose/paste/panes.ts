@@ -69,6 +69,8 @@ function splitRun(run: readonly PastedRow[]): readonly (readonly PastedRow[])[] 
     return { at, rows, width: rows.reduce((most, { text }) => Math.max(most, text.length), 0) };
   });
   const filled = columns.filter(({ rows }) => rows.some(({ text }) => !isOnlyPrefix(text)));
+  // Tables are drawn with the same bars as panes, but their cells belong to one line and must not be pulled apart. Two
+  // neighbouring columns are taken for a table if the first is too narrow for a pane, or if the lines start with a bar.
   const isTable = filled.some(
     ({ at, width }, index) =>
       filled[index + 1]?.at === at + 1 && (width < MIN_WIDTH || (at > 0 && columns[0]?.width === 0)),

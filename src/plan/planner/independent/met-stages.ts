@@ -18,7 +18,9 @@ const NOBODY: ReadonlySet<HostId> = new Set();
 type MetStages = (to: Ip) => ReadonlyMap<HostId, readonly number[]>;
 
 /**
- * Finds the stages that follow a command which a flow can meet, and the first. The hosts must be of one family.
+ * Finds the stages of each host that a flow must be walked through: the first, and each one after a command that the
+ * flow can meet. A router that widens its subnet in ten racks has dozens of stages, but each such command concerns only
+ * the addresses between the two subnets. The hosts must be of one family.
  *
  * @param idleFor Gives the hosts of which no command concerns a destination.
  */

@@ -34,6 +34,8 @@ function compare(before: Host, after: Host): PrefixChange | null {
   const [changed] = inOneOf(before.addresses, addresses);
   if (changed === undefined || isIPv6(changed.ip)) return null;
   if (!hasSameFields({ ...before, addresses, routes }, after)) return null;
+  // Such a rule tests the length of the route that was found, so the new length can matter inside the narrow subnet
+  // too.
   if (rules.some(({ action }) => action.kind === "lookup" && action.suppressPrefixLength !== null))
     return null;
   const subnets = [...before.addresses, ...addresses]

@@ -11,6 +11,8 @@ import type { OrderedPart } from "./split-change.js";
  */
 export function joinParts(parts: readonly OrderedPart[]): OrderedPart | null {
   const [first, last] = [parts[0], parts.at(-1)];
+  // A node takes up its new files at its last restart, so the restarts of earlier parts keep the old ones. A node that
+  // moved in one of those parts would restart with files that still have its old address.
   const withFiles = parts.findLastIndex(({ changes }) => changes.some(restarts));
   if (!first || !last || parts.slice(0, Math.max(0, withFiles)).some(movesNode)) return null;
   const { before } = first;

@@ -41,7 +41,8 @@ const FIRST_PARTS: readonly TakePart[] = [
   onEachHost(takeLayer("vlans")),
   onEachHost(takeLayer("below-vlans")),
   afterLinks(onEachHost(takeBackend)),
-  // All but the backend: `host-gw` may need the new prefixes or routes.
+  // All but the backend, which then comes last: `host-gw` may need the new prefixes or routes. The ends are swapped on
+  // purpose, which gives the target with the old backend.
   afterLinks(({ before, after }) => onEachHost(takeBackend)({ before: after, after: before })),
 ];
 
@@ -75,7 +76,10 @@ function onEachHost(take: (host: Host, target: Host) => Host): TakePart {
   return ({ before, after }) => mapHosts(before, (host) => take(host, after.hosts.get(host.id) ?? host));
 }
 
-/** The target has the tunnel that is left over if MTUs and interfaces change first, so the backend waits for both. */
+/**
+ * Offers a part only once the MTUs and interfaces are as in the target. The target's flannel tunnel is the one that
+ * results if those change first, so a backend that changed before them would not end at the target.
+ */
 function afterLinks(take: TakePart): TakePart {
   return (ends) =>
     [MTUS, LINKS].every((each) => holdsAll(ends.before, each(ends))) ? take(ends) : ends.before;

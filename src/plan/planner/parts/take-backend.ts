@@ -23,6 +23,7 @@ export function takeBackend(host: Host, other: Host): Host {
   if (!host.owners || settings?.kind !== "backend") return host;
   if (!own || !wanted || !announced || own.table.backend === wanted.table.backend || host.ipv6?.overlay)
     return host;
+  // A tunnel's MTU follows that of the interface below it, which may differ between the two states.
   const growth = (findNodeLink(host)?.mtu ?? 0) - (findNodeLink(other)?.mtu ?? 0);
   const adapt = (link: Link): Link => {
     const model = isFlannelLink(link.name) ? linkOf(other, link.name) : null;

@@ -69,7 +69,11 @@ function findObstacle(first: Host, last: Host): string | null {
   return isSameValue(had, has) ? null : "the nodes or their pod subnets change too";
 }
 
-/** The old entries keep working only for such nodes: announcements from a node with the other backend are not received. */
+/**
+ * Whether a node keeps its address, interface and MTU. A node does not receive the announcements of those with the
+ * other backend. While the backends are mixed, it reaches them by its old entries, and those hold only for nodes that
+ * stay in place.
+ */
 function keepsPlace(first: Host, last: Host | undefined): boolean {
   const placeOf = (host: Host): unknown => [
     host.etcdPeer,

@@ -57,7 +57,11 @@ function listChanged(last: Host, stage: Host, kept: RoutesByNetwork): readonly N
   return [...kept].flatMap(([name, routes]) => (isKept(name, routes) ? [] : name));
 }
 
-/** Without shared media, any route's gateway may become the next hop of any packet; net/ipv4/route.c, __ip_do_redirect. */
+/**
+ * Whether a host's routes have no say in which redirects it accepts. Without `shared_media`, the kernel accepts a
+ * redirect only to the gateway of some route (net/ipv4/route.c, __ip_do_redirect). A route to a far network could then
+ * change the next hop of any packet, so such a host has no far routes.
+ */
 function takesAnyRedirect(host: Host): boolean {
   return compileHost(host).links.every((link) => link.hasSharedMedia || !link.acceptsRedirects);
 }

@@ -104,7 +104,16 @@ async function simulateBoots(context: CheckContext, id: HostId): Promise<HostBoo
   };
 }
 
-/** What the present files state, and the new ones do not, is removed by the run. */
+/**
+ * What the host has at run time and its files lack.
+ *
+ * A setting is lost by the reboot if neither the present files nor the new ones state it, and the host will have it
+ * when it reboots: either it has it now and the plan does not remove it, or the plan adds it. A setting that only the
+ * present files state is no loss, because the run removes it on purpose.
+ *
+ * Whatever else the present files lack is settled, such as a typed route that this run writes to a file. Only the
+ * fallback after a failed trial would miss it.
+ */
 function compareWithFiles({ now, start, end, old, next, renamed }: HostBoots): readonly BootLoss[] {
   const lacking = (host: Host, { booted }: HostBoots["old"]): ReadonlySet<string> =>
     new Set(findUnstated(host, booted).flatMap((each) => describeOwn(each) ?? []));
