@@ -395,6 +395,14 @@ describe("a WireGuard peer", () => {
     expect(await plan(peers("10.8.0.2/31"))).toEqual(passesWithout("Restarts: wg-quick"));
   });
 
+  it("is not excused by a new default route elsewhere", async () => {
+    const uplink = { [GW]: START[GW].replace("gateway 203.0.113.9", "gateway 203.0.113.11") };
+    const { plan: planBoth } = open({ ...uplink, [TUNNEL]: peers("10.8.0.4/32") }, START, {
+      "hosts/nas/traffic.json": trafficOf(["in 10.8.0.3 10.0.0.20 445"]),
+    });
+    expect(await planBoth("--snapshot live")).toEqual(stopsAs("any-to-10.8.0.3"));
+  });
+
   it("keeps its SSH session under any other name", async () => {
     const ended = await plan(peers("10.8.0.4/32"), 22, "--accept any-to-10.8.0.3");
     expect(ended).toEqual(stopsAs("nas-ssh-from-10.8.0.3"));

@@ -134,12 +134,16 @@ function mayAllow({ allowed }: StatedTunnel, ip: Ip): boolean {
   return allowed === null || allowed.some((each) => contains(each, ip));
 }
 
-/** Whether some host gets a route or a tunnel to an address. */
+/** Whether some host gets a route or a tunnel to an address. A default route covers every address, and so says nothing of this one. */
 function hasNewWay({ before, after }: JudgedChange, ip: Ip): boolean {
-  const listRoutes = ({ snapshot }: Network, host: HostId): readonly string[] =>
-    (snapshot.hosts.get(host)?.routes ?? [])
-      .filter(({ type, destination }) => type === "unicast" && contains(destination, ip))
+  const listRoutes = ({ snapshot }: Network, id: HostId): readonly string[] => {
+    const host = snapshot.hosts.get(id);
+    return (host === undefined ? [] : viewOf(host, familyOf(ip)).routes)
+      .filter(
+        ({ type, destination }) => type === "unicast" && destination.length > 0 && contains(destination, ip),
+      )
       .map((route) => routeText(route));
+  };
   return [...after.snapshot.hosts.keys()].some(
     (host) =>
       (mayCarry(after, host, ip) && !mayCarry(before, host, ip)) ||
