@@ -232,6 +232,15 @@ describe("Someone else rules out Done by", () => {
     ).toEqual(QUIET);
   });
 
+  it("a guarded setting that is taken back after its daemon has finished, but not one that stays", async () => {
+    const settling: Story = [
+      ["guarded", { ...DONE, ...swap("sysctl", "4096", "1") }],
+      ["others", { ...DONE, ...swap("sysctl", "4096", "8192") }],
+    ];
+    expect((await audit([...settling, ["others", DONE]])).faults).toContain("somaxconn");
+    expect(await audit(settling)).toEqual(QUIET);
+  });
+
   it("no spare route with a higher metric", async () => {
     const spare = { "route 4": `${ROUTED["route 4"]}\n10.80.0.0/24 via 10.7.0.2 dev eth0 metric 50 ` };
     expect(

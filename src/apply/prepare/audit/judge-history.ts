@@ -90,7 +90,8 @@ function judgeChanged(fact: FactName, changes: Changes, planned: PlannedChanges)
     ({ by }) => by === "guarded" || ((by === "proved" || by === "unknown") && isStated),
   );
   if (meant !== undefined) {
-    if (isUndone(fact, meant, changes)) return [["undone", { ...fact, from: meant.to, to: last.to }]];
+    const settled = findSettled(fact, meant, changes);
+    if (isUndone(fact, settled, last)) return [["undone", { ...fact, from: settled.to, to: last.to }]];
     return whole.from === whole.to ? [] : [["intended", whole]];
   }
   if (!isOwn(last)) return whole.from === whole.to ? [] : [["foreign", whole]];
@@ -133,24 +134,31 @@ function isOnlyRewritten({ kind, from, to }: AuditedChange): boolean {
 }
 
 /**
- * Whether the change `meant`, which a step has made on purpose, was undone afterwards.
+ * The change `meant`, which a step has made on purpose, with the value that it came to.
  *
  * An activation may return before its daemon has finished, so the reading right after a guarded step can show a passing
  * state. If the fact has changed again by the next reading, which follows the gate, that is taken for the daemon's
- * work. A file that is back at its old content is the exception.
- *
- * A trial boot compares the interfaces, addresses and routes itself, and follows NICs that get new names. So after a
- * boot only the settings of the whole host count here.
+ * work. There are two exceptions: a file that is back at its old content, and a fact that returns to the step's value.
  */
-function isUndone(fact: FactName, meant: FactChange, changes: Changes): boolean {
-  const later = changes.filter(({ reading }) => reading > meant.reading);
-  const last = later.at(-1);
-  if (last === undefined || last.to === meant.to || comesByItself(fact)) return false;
+function findSettled(fact: FactName, meant: FactChange, changes: Changes): FactChange {
+  const next = changes.find(({ reading }) => reading === meant.reading + 1);
+  if (meant.by !== "guarded" || next === undefined || isOwn(next)) return meant;
+  const isOldFile = fact.kind === "file" && next.to === meant.from;
+  const hasReturned = meant.to !== null && changes.at(-1)?.to === meant.to;
+  return isOldFile || hasReturned ? meant : { ...next, by: "guarded" };
+}
+
+/**
+ * Whether the last change of a fact has undone what a step made on purpose. A trial boot compares the interfaces,
+ * addresses and routes itself, and follows NICs that get new names. So after a boot only the settings of the whole host
+ * count here.
+ */
+function isUndone(fact: FactName, meant: FactChange, last: FactChange): boolean {
+  if (last.to === meant.to || comesByItself(fact)) return false;
   if (isOnlyRewritten({ ...fact, from: meant.to, to: last.to })) return false;
   if (last.by === "boot") return fact.link === "" && fact.kind !== "rule";
   if (isOwn(last)) return false;
-  if (meant.by !== "guarded") return !isSettling(fact, meant);
-  return later[0]?.reading !== meant.reading + 1 || (fact.kind === "file" && last.to === meant.from);
+  return meant.by === "guarded" || !isSettling(fact, meant);
 }
 
 /** udev and daemons go on setting up a link that a command has created. */
