@@ -178,7 +178,7 @@ describe("A plan from a snapshot", () => {
       /^This plan has no pause in which all hosts have both/,
     );
     expect(messagesOf(planLive(scans, ALL_MOVE)).at(-1)).toMatch(
-      /^Hosts have both addresses from the end of phase 1 until phase \d begins\./,
+      /^Hosts have both addresses from the end of phase 1 until phase \d begins\. `pointsman apply --wait-confirm` waits for you at the end of phase 1,/,
     );
   });
 });

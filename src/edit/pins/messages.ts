@@ -137,7 +137,7 @@ export const say = {
   linksNotScanned: (hosts: readonly HostId[]): string =>
     `Programs on ${names(hosts)} may still name the old interface: their settings were not all scanned. ${AGAIN}.`,
   bothHeld: (added: number, deleted: number): string =>
-    `Hosts have both addresses from the end of phase ${added} until phase ${deleted} begins. \`pointsman apply --pause\` waits there for up to ten times the rollback timeout. If you need longer, make two changes: add the new addresses, and remove the old ones later.`,
+    `Hosts have both addresses from the end of phase ${added} until phase ${deleted} begins. \`pointsman apply --wait-confirm\` waits for you at the end of phase ${added}, for up to ten times the rollback timer (\`--deadline\`), and then rolls back. If you need longer, make two changes: add the new addresses, and remove the old ones later.`,
   neverBoth:
     "This plan has no pause in which all hosts have both addresses. To get one, make two changes: add the new addresses, and remove the old ones later.",
   nothingAdded: "This plan adds no replacement addresses, so update these settings first.",
