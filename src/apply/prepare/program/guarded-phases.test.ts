@@ -85,6 +85,10 @@ it.each<[string, Partial<GuardedStep>, Partial<HostStep>]>([
   ]);
 });
 
+it("The refusal of a temporary change names the answer that `--wait-confirm` takes", () => {
+  expect(build({}, NEVER)).toMatchObject({ error: { hint: expect.stringContaining("answer `abort`") } });
+});
+
 it.each<[string, Parameters<typeof build>, unknown]>([
   ["in a temporary change", [{}, NEVER], say.noGuardedTrial()],
   [

@@ -52,7 +52,7 @@ export const say = {
   })),
   noGuardedTrial: fails("refused", () => ({
     message: `\`--persist never\` cannot be used with this plan, because its files must be written to take effect. ${NOTHING_CHANGED}`,
-    hint: "To try the change on its first host, pass `--wait-confirm` and then decline.",
+    hint: "To try the change on its first host, pass `--wait-confirm` and answer `abort`.",
   })),
   pairOfMembers: fails("refused", ([one, other]: readonly HostId[]) => ({
     message: `etcd has only two members, \`${one}\` and \`${other}\`, and loses quorum if a guarded change breaks either. ${NOTHING_CHANGED}`,
