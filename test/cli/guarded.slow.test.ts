@@ -195,6 +195,15 @@ describe("A change file with files", () => {
     expect([code, /Add\s+`?undo/.test(stdout + stderr)]).toEqual([isRefused ? 3 : 0, isRefused]);
   });
 
+  it.each([
+    [`hosts: a1, ${SYSCTL}`, "Guarded: plan.json, now -> change.yaml"],
+    ["renumber: { a1: 10.0.0.60 }", "Proved: plan.json, now -> change.yaml, strategy live"],
+  ])("`prove` names a strategy only if there are proved steps: %s", async (entry, headline) => {
+    const { run, command } = changing(entry);
+    await run(command);
+    expect((await run("prove plan.json")).stdout.split("\n")[0]).toBe(headline);
+  });
+
   it("is not taken for a plan that only lacks `--yes`", async () => {
     const { code, stderr } = await changing(`hosts: a1, ${SYSCTL}`).run("apply change.yaml");
     expect(code).toBe(64);

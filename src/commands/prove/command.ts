@@ -154,7 +154,8 @@ function headline(
   fleetFile: string | undefined,
 ): string {
   const { plan, gaps, omitted, fit, checkout: texts } = result;
-  const name = `${path}, ${plan.from} -> ${plan.to}, strategy ${plan.strategy ?? "none"}`;
+  const strategy = plan.strategy === null ? "" : `, strategy ${plan.strategy}`;
+  const name = `${path}, ${plan.from} -> ${plan.to}${strategy}`;
   const warnings = warningsOf(result);
   const caveats = [...(plan.caveats ?? []), ...omitted];
   const verdict = wordVerdict({ ...plan, gaps: [...gaps], caveats });
