@@ -33,6 +33,13 @@ describe("`pointsman watch`", () => {
     expect(code).toBe(64);
   });
 
+  it("exits 8 for the status of a fleet that was never watched", async () => {
+    const { code, stderr } = await watch("status", "--state", "elsewhere");
+
+    expect(stderr).toContain("`inc-0004` has never been watched");
+    expect(code).toBe(8);
+  });
+
   it("names a state directory that it cannot create", async () => {
     const { code, stderr } = await watch(
       "accept",

@@ -55,7 +55,7 @@ export function unsilenceWatch(place: WatchPlace): Promise<Result<readonly Silen
 
 /** The status that a watch last saved. Contacts no host. */
 export function watchStatus(place: WatchPlace): Promise<Result<WatchStatus, Failure>> {
-  return inFolder(place, [], (folder, nowMs, fleet) => {
+  const read = (folder: WatchFolder, nowMs: number, fleet: string): WatchStatus => {
     const refusal =
       folder.checkShard() ?? (folder.wantedStamp() === null ? say.noWatch(fleet, folder.path) : null);
     if (refusal !== null) throw new InputError(refusal);
@@ -66,7 +66,13 @@ export function watchStatus(place: WatchPlace): Promise<Result<WatchStatus, Fail
       alarms: folder.readMemory()?.standing.alarms.open ?? [],
       silences: folder.readSilences(nowMs),
     };
-  });
+  };
+  return inFolder(place, [], read, noStatus);
+}
+
+/** A script that asks whether a watch is running gets the same exit code whether one has stopped or none has started. */
+function noStatus(fleet: string, folder: string): Failure {
+  return { ...say.noWatch(fleet, folder), kind: "unknown" };
 }
 
 /** If no watch has ever run here, the state directory is the wrong one, and a silence in it would have no effect. */
@@ -74,6 +80,7 @@ function inFolder<T>(
   { source, stateFolder, shard, clock = SYSTEM_CLOCK }: WatchPlace,
   hosts: readonly string[],
   work: (folder: WatchFolder, nowMs: number, fleet: string) => T,
+  unwatched = say.noWatch,
 ): Promise<Result<T, Failure>> {
   return attemptWatch(async () => {
     const fleet = loadFleet(source.file);
@@ -81,7 +88,7 @@ function inFolder<T>(
     const { name } = fleet.value.fleet;
     const folder = new WatchFolder(stateFolder, name, shard);
     const isUnused = folder.wantedStamp() === null && folder.listShards().length === 0;
-    const refusal = isUnused ? say.noWatch(name, folder.path) : findStranger(fleet.value.fleet, hosts);
+    const refusal = isUnused ? unwatched(name, folder.path) : findStranger(fleet.value.fleet, hosts);
     return refusal === null ? ok(work(folder, clock.nowMs(), name)) : err(refusal);
   });
 }
