@@ -1,4 +1,10 @@
-import { type NamingLine, type PinKind, type ScannedPlace, scanText } from "#formats/pins/index.js";
+import {
+  type NamingLine,
+  type PinKind,
+  type ScannedPlace,
+  scanText,
+  sourceOfNamed,
+} from "#formats/pins/index.js";
 import { type ConfigurationTree, cached, type HostId } from "#model/index.js";
 import { formatIp, parseIp } from "#model/ip/index.js";
 import type { ChangedFile, Pin } from "#plan/file/index.js";
@@ -59,7 +65,7 @@ function* findLostLines(searched: readonly Searched[], changed: Changed): Genera
     found.map((one) => ({ ...one, host: one.isOfCluster === true ? null : host })),
   );
   for (const { host, place, lines } of places) {
-    const isKept = edits(host, place);
+    const isKept = edits(host, { place, lines });
     for (const named of lines) {
       const lost = findLost(named, host, place, changed.losses).filter((word) =>
         isKept(named.key ?? "", word),
@@ -86,17 +92,19 @@ function findLost(
 type IsKept = (key: string, word: string) => boolean;
 
 /** In a file that the plan writes, only references that remain in the new text are left to the operator. */
-function indexEdits({ files, tree }: Changed): (host: HostId | null, place: string) => IsKept {
+function indexEdits({ files, tree }: Changed): (host: HostId | null, scanned: ScannedPlace) => IsKept {
   const byPlace = new Map(
     files.flatMap((file) => [
       [`${null} ${file.path}`, file] as const,
       [`${file.host} ${file.at}`, file] as const,
     ]),
   );
-  return (host, place) => {
-    const file = byPlace.get(`${host} ${place}`);
-    const source = file === undefined ? undefined : sourceOf(place, file.dialect === "k3s");
-    if (file === undefined || source === undefined) return () => true;
+  return (host, scanned) => {
+    const file = byPlace.get(`${host} ${scanned.place}`);
+    if (file === undefined) return () => true;
+    const source =
+      (host === null ? undefined : sourceOfNamed(scanned)) ?? sourceOf(scanned.place, file.dialect === "k3s");
+    if (source === undefined) return () => true;
     // Edited rules keep the old address on purpose, and have caveats of their own.
     if (source.kind === "firewall") return () => false;
     const named = scanText(tree?.read(file.path) ?? "", source);

@@ -62,7 +62,8 @@ export function sourceOf(path: string, isOfK3s: boolean): FileSource | undefined
   return isOfK3s && isUnknown ? FILE_SOURCES.find(({ kind }) => kind === "cluster-config") : source;
 }
 
-function scanFile(text: string, source: FileSource, links?: readonly string[]): readonly NamingLine[] {
+/** The settings of a text that name addresses, or one of `links`. */
+export function scanFile(text: string, source: FileSource, links?: readonly string[]): readonly NamingLine[] {
   return scanText(text, source, links).map((naming) => lineOf(naming, kindOfKey(source, naming.key)));
 }
 

@@ -1,13 +1,22 @@
-import type { NamingLine, Scan, ScannedPlace, Scans } from "#formats/pins/index.js";
+import {
+  type NamingLine,
+  type Scan,
+  type ScannedPlace,
+  type Scans,
+  sourceOfNamed,
+} from "#formats/pins/index.js";
 import { groupBy, type HostId, tryRead } from "#model/index.js";
 import { findChangedFiles } from "#plan/file/index.js";
 import { placeLooseFiles } from "#plan/guarded/index.js";
 import type { OpenedChange } from "#simulate/boot/index.js";
-import { scanInTree, sourceOf } from "./scan-in-tree.js";
+import { scanFile, scanInTree, sourceOf } from "./scan-in-tree.js";
 import { withoutReplacedOptions } from "./written-by-nixos.js";
 
 /** The new text of a file, empty if it is removed; null if the change leaves it alone. */
 type ReadNew = (place: string) => string | null;
+
+/** The settings in the new text of a file; null if its syntax is not known. */
+type ScanAgain = (old: ScannedPlace, text: string, links: readonly string[]) => readonly NamingLine[] | null;
 
 /** The scans of a change's start, without what the change deletes, replaces or comments out in the files that it writes. */
 export function withoutReplaced(ends: OpenedChange, { hosts, tree }: Scans): Scans {
@@ -20,17 +29,18 @@ export function withoutReplaced(ends: OpenedChange, { hosts, tree }: Scans): Sca
   const readOn =
     (host: HostId): ReadNew =>
     (at) => {
-      if (sourceOf(at, false) === undefined) return null;
       const asked = ends.requested.get(host)?.files.find((file) => file.at === at);
       if (asked !== undefined) return asked.text ?? "";
       const path = paths.get(`${host} ${at}`);
       return path === undefined ? null : readInTree(path);
     };
   const rescanHost = (host: HostId, scan: Scan): Scan =>
-    withoutReplacedOptions(rescan(scan, readOn(host), null), host, ends);
+    withoutReplacedOptions(rescan(scan, readOn(host), scanOnHost), host, ends);
+  const scanInDirectory: ScanAgain = ({ place }, text, links) =>
+    scanInTree(before.fleet, [place], () => text, links)[0]?.lines ?? [];
   return {
     hosts: new Map([...hosts].map(([host, scan]) => [host, rescanHost(host, scan)])),
-    tree: tree && rescan(tree, readInTree, before.fleet),
+    tree: tree && rescan(tree, readInTree, scanInDirectory),
   };
 }
 
@@ -42,13 +52,18 @@ function indexWritten(ends: OpenedChange): ReadonlyMap<string, string> {
   return new Map([...findChangedFiles(ends), ...loose].map(({ host, at, path }) => [`${host} ${at}`, path]));
 }
 
-function rescan(scan: Scan, readNew: ReadNew, fleet: Parameters<typeof scanInTree>[0]): Scan {
+function scanOnHost(old: ScannedPlace, text: string, links: readonly string[]): ReturnType<ScanAgain> {
+  const source = sourceOfNamed(old) ?? sourceOf(old.place, false);
+  return source === undefined ? null : scanFile(text, source, links);
+}
+
+function rescan(scan: Scan, readNew: ReadNew, scanAgain: ScanAgain): Scan {
   const found = scan.found.map((old): ScannedPlace => {
     const text = old.isOfCluster ? null : readNew(old.place);
     if (text === null) return old;
     const names = new Set(old.lines.flatMap(({ links = [] }) => links));
-    const [later] = scanInTree(fleet, [old.place], () => text, [...names]);
-    return { ...old, lines: keepCommon(old.lines, later?.lines ?? []) };
+    const later = scanAgain(old, text, [...names]);
+    return later === null ? old : { ...old, lines: keepCommon(old.lines, later) };
   });
   return { ...scan, found };
 }

@@ -26,7 +26,13 @@ function both(...paths: readonly string[]): string {
   }).join(" ");
 }
 
-function source(kind: PinKind, name: RegExp, paths: string, more: Partial<FileSource> = {}): FileSource {
+/** A source with comments after `#` and no keys, unless `more` says otherwise. */
+export function source(
+  kind: PinKind,
+  name: RegExp,
+  paths: string,
+  more: Partial<FileSource> = {},
+): FileSource {
   const { keys = "", kinds = {} } = more;
   const all = [keys, ...Object.values(kinds)].filter((each) => each !== "").join("|");
   return { kind, name, paths, comment: HASH, through: "", ...more, kinds, keys: all };
@@ -198,9 +204,18 @@ export const FILE_SOURCES: readonly FileSource[] = [
   source("known-hosts", /known_hosts$/, "/etc/ssh/ssh_known_hosts"),
   source(
     "other",
-    /(^|\/)(haproxy\.cfg|nginx\.conf|prometheus\.ya?ml|crontab|sshd_config)$/,
-    "/etc/haproxy/*.cfg /etc/nginx/nginx.conf /etc/nginx/conf.d/*.conf /etc/nginx/sites-enabled/* /etc/prometheus/*.y*ml /etc/crontab /etc/cron.d/* /var/spool/cron/* /var/spool/cron/crontabs/* /etc/ssh/sshd_config /etc/ssh/sshd_config.d/*.conf",
-    { keys: "server|proxy_pass|targets", kinds: { socket: "bind|listen|ListenAddress" } },
+    /(^|\/)nginx\.conf$/,
+    "/etc/nginx/nginx.conf /etc/nginx/conf.d/*.conf /etc/nginx/sites-enabled/*",
+    {
+      keys: "server|proxy_pass",
+      kinds: { socket: "listen" },
+    },
+  ),
+  source(
+    "other",
+    /(^|\/)(haproxy\.cfg|prometheus\.ya?ml|crontab|sshd_config)$/,
+    "/etc/haproxy/*.cfg /etc/prometheus/*.y*ml /etc/crontab /etc/cron.d/* /var/spool/cron/* /var/spool/cron/crontabs/* /etc/ssh/sshd_config /etc/ssh/sshd_config.d/*.conf",
+    { keys: "server|targets", kinds: { socket: "bind|listen|ListenAddress" } },
   ),
   OTHER_FILES,
 ];

@@ -6,6 +6,8 @@ export interface Syntax {
   readonly keys: string;
   /** Keys, in addition to `value`, that belong to their parent key. */
   readonly through: string;
+  /** The key of every line, in a file that lists the values of one setting. */
+  readonly impliedKey?: string;
 }
 
 /** The addresses and interfaces of one statement. */
@@ -109,7 +111,7 @@ export function scanText(text: string, syntax: Syntax, names?: readonly string[]
   let key = "";
   for (const [index, line] of withoutComments(text, syntax.comment).entries()) {
     for (const statement of line.replace(JSON_KEY, ";$&").split(/[;{]/)) {
-      key = keyOf(statement, { known, through }) ?? key;
+      key = syntax.impliedKey ?? keyOf(statement, { known, through }) ?? key;
       if (SECRET.test(FIRST_WORD.exec(statement)?.[1] ?? "")) continue;
       const named = readStatement(statement, { key, line }, names);
       if (named.addresses.length + named.links.length > 0) found.push({ line: index + 1, key, ...named });

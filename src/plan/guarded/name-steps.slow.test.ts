@@ -1,10 +1,11 @@
 import { describe, expect, it } from "vitest";
 import { buildGuardedStep } from "#apply/prepare/index.js";
+import { renderScan } from "#formats/pins/index.js";
 import { hasDigest, need } from "#model/index.js";
 import { allGuardedStepsOf, type GuardedStep, provedFilesOf, type ReadPlan } from "#plan/file/index.js";
 import { reprovePlan } from "#plan/safety/index.js";
 import { storedPlan } from "../../../test/builders/control-plane.js";
-import { planChangeFile } from "../../../test/builders/plan-change-file.js";
+import { planChangeFile, planLiveChange } from "../../../test/builders/plan-change-file.js";
 import { type Files, planFiles, runbookOf } from "../../../test/builders/plan-files.js";
 
 /** Each format's entry, file and text, for an address, a gateway and a DNS server. */
@@ -260,6 +261,25 @@ txt-record=note,10.0.0.11
     const read = storedPlan(planChangeFile({ ...files, "change.yaml": change }, "full-stop"));
     expect(outline(read)).not.toContain("dns-servers");
     expect(cutOffIn(read)).toContain("10.0.0.53");
+  });
+
+  it("lists a file that dnsmasq names only if it does not rewrite it", () => {
+    const lines = [{ kind: "dns" as const, key: "address", line: 1, addresses: ["10.0.0.11"] }];
+    const found = ["/etc/lan", "/srv/lan"].map((place) => ({ place, lines }));
+    const fleet = outside["pointsman.yaml"] ?? "";
+    const { plan } = storedPlan(
+      planLiveChange({
+        ...outside,
+        "pointsman.yaml": fleet.replace("/etc/dnsmasq.conf", "$&, at: /etc/dnsmasq.conf"),
+        "dns/etc/dnsmasq.conf": "conf-file=/etc/lan\n",
+        "dns/etc/lan": "address=/a/10.0.0.11\n",
+        "state/hosts/dns/pins.json": renderScan({ found, unread: [] }),
+        "change.yaml": "version: 1\nchanges: [{ renumber: { a: 10.0.0.21 } }]\n",
+      }),
+    );
+    expect(allGuardedStepsOf(plan).flatMap(({ files }) => files.map(({ at }) => at))).toEqual(["/etc/lan"]);
+    const listed = plan.caveats?.flatMap(({ pins }) => pins?.places ?? []);
+    expect(listed?.flatMap(({ hosts, place }) => (hosts.length > 0 ? place : []))).toEqual(["/srv/lan"]);
   });
 
   it("leaves the DHCP range alone if only one host moves", () => {

@@ -1,5 +1,5 @@
 import {
-  FILE_SOURCES,
+  HOST_SOURCES,
   isMtu,
   isPort,
   kindOfKey,
@@ -16,6 +16,7 @@ import { grouped } from "#model/index.js";
 interface OpenPlace {
   readonly place: ScannedPlace;
   readonly isFile: boolean;
+  readonly impliedKey?: string | undefined;
   readonly kindOf: (key: string) => PinKind | null;
 }
 
@@ -43,9 +44,14 @@ export function parsePins(stdout: string): Scan | null {
 }
 
 function openFile([index, ...path]: readonly string[]): OpenPlace {
-  const source = FILE_SOURCES[Number(index)];
+  const source = HOST_SOURCES[Number(index)];
   const kindOf = (key: string): PinKind | null => (source === undefined ? null : kindOfKey(source, key));
-  return { place: { place: path.join(" ") || "/", lines: [] }, isFile: true, kindOf };
+  return {
+    place: { place: path.join(" ") || "/", lines: [] },
+    isFile: true,
+    kindOf,
+    impliedKey: source?.impliedKey,
+  };
 }
 
 function openObject([kind = "", name = ""]: readonly string[]): OpenPlace {
@@ -58,7 +64,8 @@ function openObject([kind = "", name = ""]: readonly string[]): OpenPlace {
   };
 }
 
-function addLine(open: OpenPlace | undefined, [number, key = "-", ...words]: readonly string[]): void {
+function addLine(open: OpenPlace | undefined, [number, found = "-", ...words]: readonly string[]): void {
+  const key = open?.impliedKey ?? found;
   const kind = open?.kindOf(key) ?? null;
   const line = Number(number);
   if (open === undefined || kind === null || !Number.isInteger(line) || line < 1) return;

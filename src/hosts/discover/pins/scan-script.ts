@@ -1,10 +1,40 @@
-import { LINK_PATTERNS, MAX_CONTEXT, MOUNT_PATTERNS, PATTERNS } from "#formats/pins/index.js";
+import {
+  FILE_NAMINGS,
+  HOST_SOURCES,
+  LINK_PATTERNS,
+  MAX_CONTEXT,
+  MOUNT_PATTERNS,
+  PATTERNS,
+} from "#formats/pins/index.js";
 
 /** Limits on bytes read and statements printed, per file or kubectl response. */
 const LIMITS = { fileBytes: 4 * 2 ** 20, answerBytes: 64 * 2 ** 20, statements: 10_000 };
 
+const NAMINGS = FILE_NAMINGS.map(
+  ({ from, keys, to }) =>
+    `  if (source == "${HOST_SOURCES.indexOf(from)}" && first ~ /^(${keys})$/) return nameFiles(${HOST_SOURCES.indexOf(to)}, first, after)`,
+);
+
+/** The `file` of a logging channel is BIND's log. After its directory, `conf-dir` lists endings: `*.conf` to read, or `.bak` to skip. */
+const FOLLOW = `
+function nameFiles(to, first, path,  parts, count, at, skipped, wanted) {
+  gsub(/["\\047]/, "", path); sub(/^[ =:]+/, "", path); sub(/[ }]+$/, "", path)
+  skipped = ","
+  if (first == "conf-dir") { count = split(path, parts, / *, */); path = parts[1]; sub("/+$", "", path) }
+  if (path !~ "^/") return
+  for (at = 2; at <= count; at++) if (parts[at] ~ /^[.][^ ]+$/) skipped = skipped parts[at] ","
+  for (at = 2; at <= count; at++) if (parts[at] ~ /^[*]./) { wanted = 1; print "names " to " " skipped " " path "/" parts[at] }
+  if (!wanted) print "names " to " " skipped " " path
+  printed++
+}
+function follow(first) {
+  if (first == "zone" || first == "channel") block = first
+  if (first == "file" && block == "channel") return
+${NAMINGS.join("\n")}
+}`;
+
 /** `scanText` in awk, compatible with mawk, gawk and busybox. In a stream, a line starting with byte 1 names the object that follows. */
-const PROGRAM = `
+const PROGRAM = `${FOLLOW}
 function uncommented(rest,  kept, at) {
   for (kept = ""; ; kept = kept ";") {
     if (open) { if (!(at = index(rest, "*/"))) return kept; rest = substr(rest, at + 2); open = 0 }
@@ -46,7 +76,7 @@ ${MOUNT_PATTERNS.ports.map(([port, pattern]) => `  if (text ~ ${JSON.stringify(p
   return ""
 }
 function statement(text, line,  first, second, found, one, whole, named) {
-  first = word(text)
+  first = word(text); follow(first)
   if (first != "" && first ~ known) key = first
   else if (first != "" && after ~ afterKey && first !~ through) { second = word(after); key = first ~ lead && second ~ known ? second : "" }
   if (first ~ secret) return
@@ -85,7 +115,7 @@ ${Object.entries(PATTERNS)
   readLinks(ENVIRON["root"] "/proc/net/dev")
   for (file = 1; file < ARGC; file++) {
     place = substr(ARGV[file], length(ENVIRON["root"]) + 1); head = "file " source " " place
-    key = ""; open = number = bytes = printed = 0
+    key = block = ""; open = number = bytes = printed = 0
     while ((got = getline line < ARGV[file]) > 0 && !over(${LIMITS.fileBytes})) take(line)
     if (got < 0) print "unread failed " place
     close(ARGV[file])
@@ -102,7 +132,8 @@ ${Object.entries(PATTERNS)
 /**
  * Defines `scan SOURCE COMMENT KEYS THROUGH [FILE...]`. It prints `file SOURCE PATH` or `object KIND NAME`, and below it `at LINE KEY ADDRESS...`
  * for each statement with addresses or interfaces, the latter as `%NAME`, a guest's VLANs as `#LIST`, its MTU as `=NUMBER` and a port as `@NUMBER`;
- * `unread WHY PLACE` for what it did not read to the end.
+ * `unread WHY PLACE` for what it did not read to the end; and `names SOURCE ,ENDING,... PATH` for files that a setting names, with
+ * the endings to skip among them.
  * Nothing else of a text is printed.
  */
 export const SCAN = `

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { scanInTree } from "#edit/pins/index.js";
 import type { Scan, ScannedPlace } from "#formats/pins/index.js";
+import { eth0, planSite } from "../../../../test/builders/loss-site.js";
 import { PINNING_FILES, SECRET } from "../../../../test/builders/pinning-files.js";
 import { writeFiles } from "../../../../test/cli/snapshot-files.js";
 import { parsePins } from "./parse-pins.js";
@@ -128,6 +129,105 @@ describe.each([
       { place: "/etc/exports", why: "denied" },
     ]);
   });
+
+  it("follows the files and directories that dnsmasq names, each with its kind", () => {
+    put({
+      "etc/dnsmasq.conf": `conf-file=/srv/more\n#addn-hosts=/srv/old\nresolv-file=/srv/old\naddn-hosts=/etc/hosts
+conf-dir=/srv/a,.bak\nconf-dir=/srv/b/,*.on\naddn-hosts=/srv/${SECRET}\naddn-hosts=srv/old\nconf-file=/dev/null\n`,
+      "srv/more": `conf-file=/srv/more\nconf-file=/etc/dnsmasq.conf\naddn-hosts = "/srv/lan names" # ours
+hostsdir=/srv/names/\ndhcp-hostsfile=/srv/hosts\nserver=10.0.0.1\n`,
+      "srv/lan names": `10.0.0.2 ${SECRET}#10.0.0.99\nconf-file=/srv/old\n`,
+      "srv/names/n": "10.0.0.3 n3\n",
+      "srv/hosts": "aa:bb:cc:00:00:01,10.0.0.4,n4\n",
+      "srv/a/x": "address=/x/10.0.0.5\n",
+      "srv/b/x.on": "address=/x/10.0.0.6\n",
+      "etc/hosts": "10.0.0.7 n7\n",
+      ...Object.fromEntries(
+        ["old", "names/n~", "names/.n", "names/#n#", "names/deep/n", "a/x.bak", "b/x.off"].map((path) => [
+          `srv/${path}`,
+          "10.0.0.99\n",
+        ]),
+      ),
+    });
+    spawnSync("mkfifo", ["-m", "666", join(root, "srv/names/pipe")]);
+    const { found, unread, printed } = scan();
+    expect(told(found)).toEqual({
+      "/srv/more": ["6 resolver server 10.0.0.1"],
+      "/srv/lan names": ["1 dns - 10.0.0.2"],
+      "/srv/names/n": ["1 dns - 10.0.0.3"],
+      "/srv/hosts": ["1 dhcp dhcp-host 10.0.0.4"],
+      "/srv/a/x": ["1 dns address 10.0.0.5"],
+      "/srv/b/x.on": ["1 dns address 10.0.0.6"],
+      "/etc/hosts": ["1 hosts - 10.0.0.7"],
+    });
+    expect(unread).toEqual([]);
+    expect(printed).not.toContain(SECRET);
+  });
+
+  it("follows includes and zone files, but not BIND's log or the words of another program", () => {
+    put({
+      "etc/unbound/unbound.conf": 'server:\n  include: "/srv/u/*.conf"\n',
+      "srv/u/a.conf": 'local-data: "n1. A 10.0.0.1"\n',
+      "etc/nginx/nginx.conf": "http { include /srv/site; }\n",
+      "srv/site": "listen 10.0.0.2:80;\n",
+      "etc/keepalived/keepalived.conf": "include /srv/vrrp\n",
+      "srv/vrrp": "unicast_src_ip 10.0.0.3\n",
+      "etc/dhcp/dhcpd.conf": 'include "/srv/fixed";\n',
+      "srv/fixed": "host a { fixed-address 10.0.0.4; }\n",
+      "etc/named.conf": 'include "/srv/zones";\n',
+      "srv/zones": 'logging { channel q {\n file "/srv/log"; }; };\nzone "lan" {\n file "/srv/lan"; };\n',
+      "srv/lan": "n5 A 10.0.0.5 ; 10.0.0.99\n",
+      "etc/crontab": "include /srv/log\n",
+      "srv/log": "client 10.0.0.99\n",
+    });
+    expect(told(scan().found)).toEqual({
+      "/srv/u/a.conf": ["1 dns local-data 10.0.0.1"],
+      "/srv/site": ["1 socket listen 10.0.0.2"],
+      "/srv/vrrp": ["1 keepalived unicast_src_ip 10.0.0.3"],
+      "/srv/fixed": ["1 dhcp fixed-address 10.0.0.4"],
+      "/srv/lan": ["1 dns - 10.0.0.5"],
+    });
+  });
+
+  it("takes a named path literally, and reports one that it cannot read", () => {
+    const odd = "/srv/$(echo a) `echo b` $root";
+    put({
+      "etc/dnsmasq.conf": `addn-hosts=${odd}\naddn-hosts=/srv/shut\nhostsdir=/srv/dir\nhostsdir=/srv/none\n`,
+      [odd]: "10.0.0.1 n1\n",
+      "srv/shut": "",
+      "srv/dir/n": "",
+    });
+    for (const path of ["srv/shut", "srv/dir"]) chmodSync(join(root, path), 0);
+    const { found, unread } = scan();
+    expect(told(found)).toEqual({ [odd]: ["1 dns - 10.0.0.1"] });
+    expect(unread).toEqual(["/srv/dir", "/srv/shut"].map((place) => ({ place, why: "denied" })));
+  });
+
+  it.each([
+    [500, []],
+    [502, [{ place: "/srv/1500", why: "large" }]],
+  ])("reads 500 of %i named files, and leaves unread %j", (length, left) => {
+    const files = Array.from({ length }, (_, index) => [`srv/${1000 + index}`, "10.0.0.1 n1\n"]);
+    put({ "etc/dnsmasq.conf": "hostsdir=/srv\n", ...Object.fromEntries(files) });
+    const { found, unread } = scan();
+    expect([found.length, unread]).toEqual([500, left]);
+  });
+
+  it.each([
+    ["addn-hosts", "10.0.0.11 a.lan", true],
+    ["addn-hosts", "10.0.0.12 b.lan", false],
+    ["dhcp-hostsfile", "aa:bb:cc:00:00:01,10.0.0.11", false],
+  ])(
+    "gives `plan` the file of `%s`: with `%s`, it objects when 10.0.0.11 moves: %s",
+    (key, line, objects) => {
+      put({ "etc/dnsmasq.conf": `${key}=/srv/lan\n`, "srv/lan": `${line}\n` });
+      const result = planSite(eth0(), eth0("", "10.0.0.61/24"), { scanned: scan().found, accepted: [] });
+      expect([result.file === null, JSON.stringify(result.objections).includes("/srv/lan")]).toEqual([
+        objects,
+        objects,
+      ]);
+    },
+  );
 
   it("stops in a file that is too long, and says so", () => {
     put({ "etc/hosts": `10.0.0.1 n1\n${`#${"x".repeat(2 ** 16)}\n`.repeat(65)}10.0.0.2 n2\n` });

@@ -1,10 +1,17 @@
-import { FILE_SOURCES, OBJECT_RESOURCES, OBJECT_SYNTAX, type Syntax } from "#formats/pins/index.js";
+import {
+  FILE_NAMINGS,
+  FILE_SOURCES,
+  HOST_SOURCES,
+  OBJECT_RESOURCES,
+  OBJECT_SYNTAX,
+  type Syntax,
+} from "#formats/pins/index.js";
 import { ASK_KUBECTL } from "../survey/ask-kubectl.js";
 import { PRINT_POD_NETWORK } from "./pod-network-script.js";
 import { PRINT_POOLS } from "./pools-script.js";
 import { SCAN } from "./scan-script.js";
 
-/** The limit on files per program and sockets per host. */
+/** The limit on files per program, on those that other files name, and on sockets per host. */
 const MAX_FILES = 500;
 const MAX_SOCKETS = 2000;
 
@@ -17,6 +24,49 @@ const SCANS = FILE_SOURCES.map((source, index) => {
   return `look ${index} ${words(source)} ${paths.join(" ")}`;
 });
 
+const NAMERS = new Set(FILE_NAMINGS.map(({ from }) => HOST_SOURCES.indexOf(from)));
+const FOLLOWS = [...new Set(FILE_NAMINGS.map(({ to }) => to))].map(
+  (source) => `  follow ${HOST_SOURCES.indexOf(source)} ${words(source)}`,
+);
+
+/**
+ * `sift` is `scan`, but keeps the `names` lines in `named`. `follow` looks at the files that the lines of `round` name for one source,
+ * unless they are among the `seen`. While `IFS` is a newline, an unquoted path is expanded as a glob and in no other way. As dnsmasq
+ * does, it skips the backups of editors in a directory.
+ */
+const NAMED_FILES = `
+newline='
+'
+IFS=$newline named= seen=$newline left=${MAX_FILES}
+sift() {
+  local line
+  set -f
+  for line in $(scan "$@"); do
+    case $line in 'names '*) named=$named\${line#* }$newline ;; *) printf '%s\\n' "$line" ;; esac
+  done
+  set +f
+}
+follow() {
+  local line skipped path file
+  set -f
+  for line in $round; do
+    set +f
+    [ "\${line%% *}" = "$1" ] || continue
+    line=\${line#* }; skipped=\${line%% *}; path=\${line#* }
+    [ ! -d "$root$path" ] || path=\${path%/}/*
+    for file in "$root"$path; do
+      case $file in *~ | */'#'*'#') continue ;; esac
+      case $skipped in *",.\${file##*.},"*) continue ;; esac
+      case $seen in *"$newline$file$newline"*) continue ;; esac
+      if [ ! -f "$file" ]; then closed "$file"
+      elif [ $left = 0 ]; then printf 'unread large %s\\n' "\${file#"$root"}"; break 2
+      else set -- "$@" "$file"; seen=$seen$file$newline left=$((left - 1)); fi
+    done
+  done
+  set +f
+  look "$@"
+}`;
+
 /**
  * Prints the addresses and interfaces in a host's files, mounts and sockets; `$1` is prepended to each path. Changes nothing and contacts no
  * other host. A path that seems missing may be in an inaccessible directory, so its nearest existing ancestor is checked. The mount
@@ -25,6 +75,7 @@ const SCANS = FILE_SOURCES.map((source, index) => {
 export const HOST_PINS_SCRIPT = `
 export root="\${1-}"
 ${SCAN}
+${NAMED_FILES}
 closed() {
   folder=\${1%/*}
   while [ -n "$folder" ] && [ ! -e "$folder" ]; do folder=\${folder%/*}; done
@@ -40,9 +91,19 @@ look() {
     else set -- "$@" "$file"; kept=$((kept + 1)); fi
   done
   shift $given
-  [ $# = 0 ] || scan "$source" "$comment" "$keys" "$through" "$@"
+  [ $# != 0 ] || return 0
+  seen="$seen$*$newline"
+  case $source in
+    ${[...NAMERS].join(" | ")}) sift "$source" "$comment" "$keys" "$through" "$@" ;;
+    *) scan "$source" "$comment" "$keys" "$through" "$@" ;;
+  esac
 }
 ${SCANS.join("\n")}
+while [ -n "$named" ]; do
+  round=$named named=
+${FOLLOWS.join("\n")}
+done
+unset IFS
 {
   awk '$3 ~ /^(nfs|cifs|smb|ceph|fuse[.](ceph|glusterfs|sshfs))/ {
     print "\\001Mount " $2; printf "%s %s ", $1, $3

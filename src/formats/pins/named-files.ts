@@ -1,0 +1,57 @@
+import { FILE_SOURCES, type FileSource, kindOfKey, source, sourceOfPath } from "./files.js";
+import type { ScannedPlace } from "./look.js";
+
+/** A setting whose value is the path of another file, of a directory of such files, or a glob. */
+export interface FileNaming {
+  /** The files that have the setting. */
+  readonly from: FileSource;
+  /** Its names, as a regular expression. */
+  readonly keys: string;
+  /** How the named files are written. */
+  readonly to: FileSource;
+}
+
+/** These have no usual name or location. */
+const NO_NAME = /(?!)/;
+const RECORDS = source("dns", NO_NAME, "", { comment: "#" });
+const RESERVATIONS = source("dhcp", NO_NAME, "", { impliedKey: "dhcp-host" });
+const DHCP_OPTIONS = source("dhcp", NO_NAME, "", { impliedKey: "dhcp-option" });
+
+/** Every source of a host's scan, whose script refers to them by index. */
+export const HOST_SOURCES: readonly FileSource[] = [...FILE_SOURCES, RECORDS, RESERVATIONS, DHCP_OPTIONS];
+
+/** The settings that a host's scan follows, if their path is absolute. */
+export const FILE_NAMINGS: readonly FileNaming[] = [
+  naming("dnsmasq.conf", "conf-file|conf-dir|servers-file"),
+  naming("dnsmasq.conf", "addn-hosts|hostsdir", RECORDS),
+  naming("dnsmasq.conf", "dhcp-hostsfile|dhcp-hostsdir", RESERVATIONS),
+  naming("dnsmasq.conf", "dhcp-optsfile|dhcp-optsdir", DHCP_OPTIONS),
+  naming("unbound.conf", "include|include-toplevel"),
+  naming("unbound.conf", "zonefile", sourceNamed("lan.zone")),
+  naming("named.conf", "include"),
+  naming("named.conf", "file", sourceNamed("lan.zone")),
+  naming("dhcpd.conf", "include"),
+  naming("keepalived.conf", "include[rmwba]?"),
+  naming("nginx.conf", "include"),
+];
+
+function naming(name: string, keys: string, to = sourceNamed(name)): FileNaming {
+  return { from: sourceNamed(name), keys, to };
+}
+
+function sourceNamed(name: string): FileSource {
+  const found = sourceOfPath(name);
+  if (found === undefined) throw new RangeError(`no source has files named ${name}`);
+  return found;
+}
+
+/** How to read a host's file again that was scanned because another one names it. Undefined if its own path tells. */
+export function sourceOfNamed({ place, lines }: ScannedPlace): FileSource | undefined {
+  const fits = (each: FileSource | undefined): boolean =>
+    each !== undefined &&
+    lines.every(
+      ({ kind, key = "" }) =>
+        kindOfKey(each, key) === kind && new RegExp(`^(${each.keys}|${each.impliedKey ?? ""})$`).test(key),
+    );
+  return fits(sourceOfPath(place)) ? undefined : FILE_NAMINGS.map(({ to }) => to).find(fits);
+}
