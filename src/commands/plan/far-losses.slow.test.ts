@@ -396,7 +396,9 @@ describe("a WireGuard peer", () => {
   });
 
   it("is not excused by a new default route elsewhere", async () => {
-    const uplink = { [GW]: START[GW].replace("gateway 203.0.113.9", "gateway 203.0.113.11") };
+    const uplink = {
+      [GW]: router("10.8.0.0/24 via 10.0.0.5").replace("gateway 203.0.113.9", "gateway 203.0.113.11"),
+    };
     const { plan: planBoth } = open({ ...uplink, [TUNNEL]: peers("10.8.0.4/32") }, START, {
       "hosts/nas/traffic.json": trafficOf(["in 10.8.0.3 10.0.0.20 445"]),
     });
