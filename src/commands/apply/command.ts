@@ -15,7 +15,7 @@ export function registerApply(program: Command, context: CommandContext): void {
     .argument("[plan]", "a saved plan")
     .summary("make a change or apply a saved plan; roll back on failure")
     .description(
-      "Shows the plan and asks. Then it changes the hosts under a rollback timer, tests connectivity, and confirms the change or rolls it back. A host that is cut off rolls back by itself. Without --change or a saved plan, it makes the hosts match your checkout. Exits 0 only if every host has the change.",
+      "Shows the plan and asks. Then it changes the hosts under a rollback timer, tests connectivity, and confirms the change or rolls it back. A host that is cut off rolls back by itself. Without --change or a saved plan, it makes the hosts match your checkout.",
     );
   const { change, usual, desired, current, choices, output, strict } = buildPlanOptions();
   addApplyOptions(addOptions(command, change));

@@ -34,7 +34,7 @@ export function registerRehearse(program: Command, context: CommandContext): voi
     .argument("<plan>", "a plan file")
     .summary("try a plan on a lab copy of the network")
     .description(
-      "Copies the network into local network namespaces and applies the plan there: once without faults, then once for each fault. Needs root. Exits 0 only if every run ended fully applied or fully rolled back.",
+      "Copies the network into local network namespaces and applies the plan there: once without faults, then once for each fault. Needs root. Exits 3 if the first run is not applied, or if a fault leaves the reachable hosts partly changed.",
     )
     .option("--faults <all|N>", "inject all faults, or N of mixed kinds (default: none)")
     .option("--json", "print JSON")

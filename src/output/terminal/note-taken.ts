@@ -19,7 +19,7 @@ export function noteTaken({ source, taken }: FoundSource, context: CommandContex
       : undefined;
   if (run !== undefined)
     context.note(
-      `Warning: this snapshot is older than run \`${run}\`. Refresh it with \`pointsman init\`.\n`,
+      `Warning: this snapshot is older than run \`${run}\`. Refresh it with \`pointsman collect\`.\n`,
     );
 }
 
