@@ -15,7 +15,7 @@ interface Server {
 
 const RUNS = "echo active";
 function member(health: string, isLearner: 0 | 1): Server {
-  const curl = `case $* in */health) echo '${health}' ;; *) echo etcd_server_is_learner ${isLearner} ;; esac`;
+  const curl = `echo '${health}'; echo etcd_server_is_learner ${isLearner}`;
   return { curl, systemctl: RUNS };
 }
 const HEALTHY = member('{"health":"true"}', 0);
