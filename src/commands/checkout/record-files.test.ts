@@ -26,7 +26,7 @@ async function record(
   own: Files,
   held: Files,
   earlier: readonly HeldFile[] = [],
-  { prepare = (_: string) => {}, isSurveyed = true } = {},
+  { prepare = (_: string) => {}, isSurveyed = true, survey: surveyed = "" } = {},
 ) {
   const folder = saveFiles({ "pointsman.yaml": FLEET });
   const root = join(folder, "root");
@@ -43,7 +43,7 @@ async function record(
         return { kind: "ended", code: 0, stdout, stderr };
       },
     });
-  const survey = parseSurvey("end\n");
+  const survey = parseSurvey(`${surveyed}end\n`);
   if (survey === null) throw new Error("no survey");
   const fleetFile = join(folder, "pointsman.yaml");
   const { fleet } = need(loadFleet(fleetFile));
@@ -60,6 +60,12 @@ async function record(
 
 const PLACE = { host: "n1", path: PATH, at: AT };
 const AGREED = { ...PLACE, text: lan(1500), agreed: sha256Of(lan(1500)) };
+
+it("A new network file that the login may not read is named, and no other file", async () => {
+  const survey = "unreadable /etc/netplan/99.yaml\nlarge /etc/hosts\n";
+  const { unread } = await record({ [AT]: lan(1500) }, { [AT]: lan(1500) }, [], { survey });
+  expect(unread).toEqual(["hosts/n1/etc/netplan/99.yaml"]);
+});
 
 describe("A host's file is recorded", () => {
   it.each([

@@ -7,6 +7,7 @@ import {
   type ConfigurationTree,
   type Fleet,
   type FleetHost,
+  FORMAT_FACTS,
   groupBy,
   type HostId,
   isNetworkEntry,
@@ -35,7 +36,7 @@ export interface FilesRequest {
 /** The config files that the hosts have. */
 export interface RecordedFiles {
   readonly files: readonly HeldFile[];
-  /** The checkout's files that were not read on a host that answers, as a login without root's permissions may not. */
+  /** The files that were not read on a host that answers, as a login without root's permissions may not. Each has its path in the checkout. */
   readonly unread: readonly string[];
 }
 
@@ -69,10 +70,27 @@ export async function recordFiles(request: FilesRequest): Promise<RecordedFiles>
   const unread = asked
     .flatMap(({ id }) => placesOf.get(id) ?? [])
     .filter(({ host, path }) => !isRead.has(`${host} ${path}`));
+  const hidden = asked.flatMap(({ id }) => listHidden(id, surveys.get(id), placesOf.get(id) ?? []));
   return {
     files: [...read.flat(), ...ofOthers, ...found],
-    unread: [...new Set(unread.map(({ path }) => path))],
+    unread: [...new Set([...unread.map(({ path }) => path), ...hidden])],
   };
+}
+
+const NETWORK_FOLDERS = Object.values(FORMAT_FACTS).flatMap(({ setsInterfaces, directory }) =>
+  setsInterfaces && directory !== null ? directory : [],
+);
+
+/** The network files that a survey could not read, and that the checkout lacks. */
+function listHidden(
+  host: HostId,
+  survey: HostSurvey | undefined,
+  placed: readonly PlacedFile[],
+): readonly string[] {
+  return (survey?.unread ?? [])
+    .filter((path) => NETWORK_FOLDERS.some((folder) => `${path}/`.startsWith(`${folder}/`)))
+    .filter((path) => !placed.some(({ at }) => `${at}/`.startsWith(`${path}/`)))
+    .map((path) => copyOf(host, path));
 }
 
 function hostOf({ host }: { readonly host: string }): string {

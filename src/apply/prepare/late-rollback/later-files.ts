@@ -4,7 +4,7 @@ import { distinctBy, FORMAT_FACTS, isCniLink } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
 import { list } from "#model/text/index.js";
 import type { PreflightFinding } from "../preflight/checks/check.js";
-import { failed, nameOf, unanswered } from "../preflight/checks/finding.js";
+import { failed, nameOf, unanswered, warning } from "../preflight/checks/finding.js";
 import { RELOADED, UNREADABLE } from "../preflight/checks/host-files.js";
 import { say } from "../preflight/checks/messages.js";
 import { type HostFact, listFacts, withoutFacts } from "./host-facts.js";
@@ -62,7 +62,11 @@ export async function findLaterFiles(
     .slice(1)
     .flatMap((part) => {
       const [path = "", ...lines] = part.split("\n");
-      if (lines[0] === UNREADABLE) return [];
+      const waiver = nameOf("later-file", id, path);
+      if (lines[0] === UNREADABLE) {
+        const detail = `On \`${id}\`, only root can read the later file \`${path}\`, which may name what the rollback removes.`;
+        return { ...warning(detail, ""), waiver };
+      }
       const rows = lines.map((line) => line.replace(/(^|\s)[#;].*/, "").split(/[^\w./:-]+|:(?=\s|$)/));
       const named = removed.filter(({ word }) => rows.some((row) => row.includes(word)));
       if (named.length === 0) return [];
@@ -70,7 +74,7 @@ export async function findLaterFiles(
       return failed(
         `On \`${id}\`, it would remove ${list(named.map(({ text }) => text))}, which the later file \`${path}:${line}\` names too. The next reload or boot would restore a part of the change, or fail.`,
         "Remove that from the file first.",
-        nameOf("later-file", id, path),
+        waiver,
       );
     });
 }

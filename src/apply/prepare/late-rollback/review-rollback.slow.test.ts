@@ -170,6 +170,15 @@ describe("What someone has changed since a run", () => {
     expect(await review({ ...given, accepted: [name] })).toMatchObject({ objections: [] });
   });
 
+  it("is named in a warning if the login may not read it", async () => {
+    expect(await review({ ...BRIDGE, laterFile: "\u0002" })).toMatchObject({
+      objections: [],
+      warnings: [
+        { detail: expect.stringContaining("only root can read the later file `/etc/netplan/90.yaml`") },
+      ],
+    });
+  });
+
   it.each<[string, Case]>([
     ["the old value is back", { ...JUMBO, today: JUMBO.before }],
     ["the run's value is still there", FILTER],
