@@ -7,6 +7,8 @@ export interface HostCommand {
   readonly words: CommandWords;
   /** What it reads from its standard input; missing: nothing. */
   readonly input?: string;
+  /** The arguments with which the host program does the same as root. Only for a command without input. */
+  readonly request?: CommandWords;
   /** After this long its process group is killed and the answer is `timed-out`. */
   readonly timeoutMs: number;
 }
@@ -23,6 +25,8 @@ export type HostAnswer =
 /** One persistent shell on one host. Commands run one after the other; those that wait keep their order. */
 export interface HostSession {
   readonly host: HostId;
+  /** Set if the login is not root, so that a command's `request` may be sent in its place. */
+  readonly sendsRequests?: boolean;
   readonly run: (command: HostCommand) => Promise<HostAnswer>;
   /** Idempotent; a command that runs is answered `lost`. */
   readonly close: () => Promise<void>;

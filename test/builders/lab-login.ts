@@ -37,6 +37,11 @@ export async function installNarrowRule(root: RootConsole, allowsGuarded: boolea
   if (granted !== wanted) throw new Error(`sudo allows more or less than the narrow rule:\n${listed}`);
 }
 
+/** Leaves these booted hosts with only the narrow rule, and the one for guarded changes. If the login is root, it does nothing. */
+export function setUpLogin(hosts: readonly RootConsole[]): Promise<void> {
+  return withFullSudo(hosts, async () => undefined);
+}
+
 /**
  * Does work that the narrow rule is not enough for, such as `init`, with full sudo. Afterwards these booted hosts have only the narrow rule, with
  * the one for guarded changes. If the login is root, it only does the work.

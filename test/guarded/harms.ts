@@ -1,5 +1,3 @@
-import { HAS_NARROW_RULE } from "../builders/lab-login.js";
-
 /** A guarded change that must stop at its first host. */
 export interface Harm {
   readonly name: string;
@@ -42,8 +40,7 @@ export const HARMS: readonly Harm[] = [
     name: "a firewall that drops only UDP 8472",
     entry: LOADED,
     source: filter("input", "udp dport 8472 drop"),
-    // Only root can read the rules that name the port.
-    cause: HAS_NARROW_RULE ? /cannot reach a pod on `n2`/ : /8472/,
+    cause: /8472/,
   },
   {
     name: "a firewall that drops only full-size packets",

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "vitest";
 import type { JournalEntry } from "#apply/engine/index.js";
-import { LAB_USER, withFullSudo } from "../builders/lab-login.js";
+import { LAB_USER, setUpLogin } from "../builders/lab-login.js";
 import { writeFiles } from "../cli/snapshot-files.js";
 import {
   type ControllerOrder,
@@ -85,10 +85,8 @@ export class GuardedSite extends SmallHome {
     await Promise.all(HOSTS.map((host) => this.on(host, SET_UP)));
     await Promise.all(["n2", "n3"].map((host) => this.on(host, "systemctl start k3s-agent")));
     await prepare?.();
-    const collected = await withFullSudo(
-      HOSTS.map((host) => (script, input) => this.on(host, script, input)),
-      () => this.run("collect", "--ssh-config", this.sshConfig),
-    );
+    await setUpLogin(HOSTS.map((host) => (script, input) => this.on(host, script, input)));
+    const collected = await this.run("collect", "--ssh-config", this.sshConfig);
     expect(collected.code, collected.stdout + collected.stderr).toBe(0);
   }
 

@@ -1,10 +1,11 @@
 import { execFileSync } from "node:child_process";
 import { describe, expect, it } from "vitest";
 import { readHostProgram } from "#apply/prepare/index.js";
+import { WITHOUT_READINGS } from "./script-text.js";
 
 const TEXT = readHostProgram().text;
 /** Without the scripts of activations, which use nothing of the program, and the lines that the program replaces with a file. */
-const CODE = TEXT.split(/^(?=#file )/m)
+const CODE = WITHOUT_READINGS.split(/^(?=#file )/m)
   .filter((file) => !file.startsWith("#file activation/"))
   .flatMap((file) => file.split("\n"))
   .filter((line) => !/^\s*#|^\. [\w/-]+\.sh$/.test(line))

@@ -6,8 +6,11 @@ import { ROOT } from "../repository/root.js";
 
 const PROGRAM = readHostProgram();
 
+/** The program without its readings, which use nothing of it. A root login runs them as commands. */
+export const WITHOUT_READINGS = PROGRAM.text.replace(/^#file requests\/read-[\s\S]*/m, "");
+
 /** The paths in host/ of all scripts. */
-export const SCRIPTS: readonly string[] = PROGRAM.text.match(/(?<=^#file )\w+\/.*/gm) ?? [];
+export const SCRIPTS: readonly string[] = WITHOUT_READINGS.match(/(?<=^#file )\w+\/.*/gm) ?? [];
 
 /** The text that a host runs, if it was given only this script. */
 export function scriptText(path: string): string {

@@ -1,6 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { readHostProgram } from "#apply/prepare/index.js";
-import { SCRIPTS, scriptText } from "./script-text.js";
+import { SCRIPTS, scriptText, WITHOUT_READINGS } from "./script-text.js";
 
 /** A function on one line or on several, or a constant. */
 const DEFINITION =
@@ -23,9 +22,7 @@ function definitionsOf(text: string): ReadonlyMap<string, string> {
   );
 }
 
-const KNOWN = definitionsOf(
-  readHostProgram().text.replace(/^#file activation\/[\s\S]*?(?=^#file (?!act))/m, ""),
-);
+const KNOWN = definitionsOf(WITHOUT_READINGS.replace(/^#file activation\/[\s\S]*?(?=^#file (?!act))/m, ""));
 
 /** What a text can come to use, and only another file of host/ defines. */
 function findUndefined(text: string): readonly string[] {

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { DISTRIBUTIONS } from "#model/index.js";
-import { HAS_NARROW_RULE, withFullSudo } from "../builders/lab-login.js";
+import { withFullSudo } from "../builders/lab-login.js";
 import type { Run } from "../cli/command-line.js";
 import { Site } from "../everyday/site.js";
 import { type KubeadmOptions, kubeadmDesign, NETWORKS, REQUEST_SECONDS } from "./design.js";
@@ -46,15 +46,10 @@ export class KubeadmSite extends Site {
     return Promise.resolve();
   }
 
-  /**
-   * The narrow sudo rule is for runs. What comes before them must read root's files, the firewalls and the API. A run cannot list the
-   * connections that a node tracks, so the operator accepts that.
-   */
+  /** `init` copies config files that only root may read, which the narrow sudo rule does not allow. */
   override attempt(host: string, script: string): Promise<Run> {
-    if (!HAS_NARROW_RULE || host !== "operator") return super.attempt(host, script);
-    const accepted = this.nodes.map((node) => `--accept not-read:connections:${node}`).join(" ");
-    const run = () => super.attempt(host, script.replace("pointsman apply plan.json", `$& ${accepted}`));
-    if (!/pointsman (?:init|collect|check|plan)\b/.test(script)) return run();
+    const run = () => super.attempt(host, script);
+    if (host !== "operator" || !/pointsman init\b/.test(script)) return run();
     const hosts = [...this.nodes, ...this.routers];
     return withFullSudo(
       hosts.map((each) => (text, input) => this.feed(each, text, input)),

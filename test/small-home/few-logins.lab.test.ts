@@ -303,6 +303,16 @@ describe("a login that may run only the host program", () => {
     expect(summary).toContain("Not read\n  n2: /etc/netplan/50-cloud-init.yaml");
     expect(await runIn("narrow", "check")).not.toContain("is not in the config files");
   });
+
+  it("is stopped by the connections that it cannot list, if that program lacks its readings", async () => {
+    await home.on(
+      "n2",
+      `iptables-nft -A INPUT -m conntrack --ctstate NEW; sed -i '/^#file requests.read-/,$d' /var/lib/pointsman/pointsman-host`,
+    );
+    const { code, stdout, stderr } = await home.run("plan", "--refresh", "--change", "change.yaml", ...ssh());
+    expect(stdout + stderr).toContain("not-read:connections:n2");
+    expect(code).toBe(3);
+  });
 });
 
 describe("hosts that refuse the sixth connection within half a minute", () => {
@@ -312,19 +322,18 @@ describe("hosts that refuse the sixth connection within half a minute", () => {
   });
 
   it("are queried, changed and rolled back, one command right after the other", async () => {
-    // The user of n2 may not read what only root can.
-    const unread = ["--accept", "not-read:scan:n2", "--accept", "not-read:connections:n2"];
-    const codes = [
-      (await home.run("collect", ...ssh())).code,
-      (await home.run("plan", "--change", "change.yaml", "-o", "plan.json", ...unread)).code,
-    ];
+    // The host program reads the firewall, the tracked connections and root's files for the user of n2.
+    const collected = await home.run("collect", ...ssh());
+    expect(collected.stdout + collected.stderr).not.toMatch(/only root|could not be read/);
+    const planned = await home.run("plan", "--change", "change.yaml", "-o", "plan.json");
+    expect(planned.stdout + planned.stderr).not.toContain("not-read:");
     const applied = await home.run("apply", "plan.json", "--yes", "--guarded", "--log-watch", "0", ...ssh());
     expect(applied.stdout + applied.stderr).toMatch(/^Done: /m);
     expect(await Promise.all(HOSTS.map((host) => home.on(host, REFUSED)))).toEqual(["0", "0", "0"]);
     // The new login that confirms the rollback may be the sixth, and is then tried again.
     const taken = await home.run("rollback", "--yes", ...ssh());
     expect(taken.stdout + taken.stderr).toMatch(/^Rolled back: /m);
-    expect(codes).toEqual([0, 0]);
+    expect([collected.code, planned.code]).toEqual([0, 0]);
   });
 
   it("are left alone if cloud-init would write the old files at the next boot", async () => {

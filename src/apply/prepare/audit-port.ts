@@ -116,11 +116,8 @@ function bootSourcesOf({ hosts, program, fleet = null, read }: AuditedRun, host:
   const { reach, hostProgram } = hosts;
   return {
     readNetwork: async () => {
-      // Only root may read the files of netplan and NetworkManager.
-      const root = await reach.open(host, "change", "kept");
-      if (!root.ok || read === null) return null;
-      const files = await readHostFiles(async () => root, host, NETWORK_FILES);
-      await root.value.close();
+      if (read === null) return null;
+      const files = await readHostFiles(hosts.sessionOf, host, NETWORK_FILES);
       if (!files.ok || [...files.value.values()].includes(UNREADABLE)) return null;
       const booted = bootFiles(treeOf(files.value), host, fleet, read.after)?.booted;
       return booted === undefined ? null : { booted, texts: files.value };

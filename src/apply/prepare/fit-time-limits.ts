@@ -1,5 +1,5 @@
 import { REQUEST_MS_PER_HOST, type RunPolicy, type RunProgram } from "#apply/engine/index.js";
-import { askHost, inParallel, type SessionOf, TOOL_PATH } from "#hosts/probe/index.js";
+import { askAsRoot, inParallel, type RootReading, type SessionOf, TOOL_PATH } from "#hosts/probe/index.js";
 import { DISTRIBUTIONS } from "#model/index.js";
 import { deadlineBudget } from "./program/deadline.js";
 import { findStarted, withTimeLimits } from "./program/time-limits.js";
@@ -22,6 +22,9 @@ for unit do
 done
 `;
 
+/** Only root may read the journal. */
+export const STARTS_READING: RootReading = { name: "starts", script: () => SCRIPT, fixedWords: UNITS };
+
 const AT_ONCE = 16;
 
 /** Raises the default time limits of a run for large phases, and for nodes whose last start was slow. A host that does not tell keeps the defaults. */
@@ -31,9 +34,7 @@ export async function fitTimeLimits(
   sessionOf: SessionOf,
 ): Promise<RunProgram> {
   const starts = await inParallel(findStarted(program), AT_ONCE, async (host) => {
-    const answer = await askHost(sessionOf, host, {
-      script: SCRIPT,
-      words: UNITS,
+    const answer = await askAsRoot(sessionOf, host, STARTS_READING, {
       timeoutMs: program.policy.requestTimeoutMs,
     });
     const seconds = (answer.ok && answer.value.stdout.match(/(?<=^took )\d+$/gm)) || [];

@@ -1,7 +1,9 @@
 import { readdirSync, readFileSync } from "node:fs";
 import type { HostProgram, ProgramFile } from "#apply/engine/index.js";
 import { packagePath } from "#disk/index.js";
+import { renderReading } from "#hosts/probe/index.js";
 import { cached, sha256Of, withDefinitions } from "#model/index.js";
+import { ROOT_READINGS } from "./root-readings.js";
 
 /** The folders of host/ whose files a host gets only if it needs them. */
 const SCRIPT_FOLDERS = ["activation", "lib", "requests", "steps"];
@@ -10,7 +12,9 @@ const SCRIPT_FOLDERS = ["activation", "lib", "requests", "steps"];
 export function readHostProgram(): Required<Omit<HostProgram, "folderOf" | "scriptsOf">> {
   const paths = SCRIPT_FOLDERS.flatMap((folder) => listFiles(folder).map((name) => `${folder}/${name}`));
   const scripts = new Map(paths.map((path) => [path, withDefinitions(readFile(path))]));
-  const program = joinParts(paths);
+  for (const { verb, text } of ROOT_READINGS.map(renderReading)) scripts.set(`requests/${verb}.sh`, text);
+  // One pattern stands for the readings, which most hosts never get.
+  const program = joinParts([...paths, "requests/read-*.sh"]);
   const addScripts = (names: readonly string[]): ProgramFile => {
     // A set visits what is added during the loop.
     const needed = new Set(names.filter((name) => scripts.has(name)));
@@ -26,7 +30,7 @@ export function readHostProgram(): Required<Omit<HostProgram, "folderOf" | "scri
   const known = new Map<string, ProgramFile>();
   const withScripts = (names: readonly string[]): ProgramFile =>
     cached(known, names.join(" "), () => addScripts(names));
-  return { ...withScripts(paths), withScripts };
+  return { ...withScripts([...scripts.keys()]), withScripts };
 }
 
 /** The numbered files in one text. `is_script PATH` knows the scripts of this release, whether or not a copy has them. */

@@ -17,6 +17,7 @@ export function maskAnswers(reach: HostReach): HostReach {
 function maskSession(session: HostSession): HostSession {
   return {
     host: session.host,
+    ...(session.sendsRequests && { sendsRequests: true }),
     run: async (command) => maskAnswer(await session.run(command)),
     close: () => session.close(),
   };

@@ -1,11 +1,12 @@
 import { maskState } from "#formats/secrets/index.js";
 import {
+  askAsRoot,
   askDnsServers,
-  askHost,
   type HostFiles,
   inParallel,
   type NoAnswer,
   parseHost,
+  type RootReading,
   readCollectScript,
   type SessionOf,
 } from "#hosts/probe/index.js";
@@ -51,6 +52,9 @@ export interface CollectedSnapshot {
   readonly hosts: readonly CollectedHost[];
 }
 
+/** The kernel's state, with the firewall. */
+export const STATE_READING: RootReading = { name: "state", script: readCollectScript };
+
 /** A large host prints megabytes of routes, and a small router needs seconds for them. */
 const HOST_MS = 60_000;
 /** The session opener has its own timeout and reports why it failed. Unresponsive DNS servers take most of this time. */
@@ -92,8 +96,10 @@ async function collectHost(
   host: HostId,
 ): Promise<Collected> {
   const openingMs = withinMs === undefined ? OPENING_MS : OPEN_SESSION_MS;
-  const question = { script: readCollectScript(), words: [], timeoutMs: withinMs ?? HOST_MS, openingMs };
-  const answer = await askHost(sessionOf, host, question);
+  const answer = await askAsRoot(sessionOf, host, STATE_READING, {
+    timeoutMs: withinMs ?? HOST_MS,
+    openingMs,
+  });
   if (!answer.ok) return notReached(host, answer.error);
   const parsed = parseHost(maskState(answer.value.stdout));
   if (!parsed.isWhole) return notReached(host, { why: say.notWhole });

@@ -15,6 +15,7 @@ export {
   type CollectSnapshotRequest,
   collectSnapshot,
   renderWiring,
+  STATE_READING,
 } from "./collect-snapshot.js";
 export { describeDetour, findDetours } from "./find-detours.js";
 export {
@@ -27,7 +28,12 @@ export {
 } from "./open-reach.js";
 export { reachFromHere, stateFolderHere } from "./reach-from-here.js";
 export { readCollected } from "./read-collected.js";
-export { askPools, collectPools, scanForPins } from "./scan-for-pins.js";
-export { collectSockets, collectTraffic, type OpenSocket } from "./traffic/collect-traffic.js";
+export { askPools, collectPools, SCAN_READINGS, scanForPins } from "./scan-for-pins.js";
+export {
+  collectSockets,
+  collectTraffic,
+  type OpenSocket,
+  TRAFFIC_READING,
+} from "./traffic/collect-traffic.js";
 export { indexAddresses } from "./traffic/fleet-addresses.js";
 export type { EndedRun } from "./traffic/summarize-traffic.js";

@@ -17,7 +17,7 @@ import {
   parsePodNetwork,
   parsePools,
 } from "#hosts/discover/index.js";
-import { askHost, inParallel, type SessionOf, TOOL_PATH } from "#hosts/probe/index.js";
+import { askAsRoot, inParallel, type RootReading, type SessionOf, TOOL_PATH } from "#hosts/probe/index.js";
 import type { HostId } from "#model/index.js";
 import { parseFlannel, parseNodes } from "./parse-flannel.js";
 
@@ -45,6 +45,20 @@ const FLANNEL_MS = 30_000;
 const FLANNEL_SCRIPT = packagePath("host/read/flannel.sh");
 const MAX_SERVERS = 3;
 const AT_ONCE = 16;
+
+const OF_FILES: RootReading = { name: "host-pins", script: () => `${TOOL_PATH}\n${HOST_PINS_SCRIPT}` };
+const OF_OBJECTS: RootReading = {
+  name: "cluster-pins",
+  script: () => `${TOOL_PATH}\n${CLUSTER_PINS_SCRIPT}`,
+};
+const OF_POOLS: RootReading = { name: "pools", script: () => `${TOOL_PATH}\n${POOLS_SCRIPT}` };
+const OF_FLANNEL: RootReading = {
+  name: "flannel",
+  script: () => [TOOL_PATH, ASK_KUBECTL, readFileSync(FLANNEL_SCRIPT, "utf8"), "print_flannel"].join("\n"),
+};
+
+/** The scans. They print addresses, interfaces and a few known settings, never a whole file or object. */
+export const SCAN_READINGS: readonly RootReading[] = [OF_FILES, OF_OBJECTS, OF_POOLS, OF_FLANNEL];
 
 /**
  * Scans each host for hard-coded addresses and interfaces, and each cluster through its first server that responds. That server
@@ -81,9 +95,8 @@ export async function askPools(
   sessionOf: SessionOf,
   servers: readonly HostId[],
 ): Promise<{ readonly host: HostId; readonly text: string } | null> {
-  const question = { script: `${TOOL_PATH}\n${POOLS_SCRIPT}`, words: [], timeoutMs: POOLS_MS };
   for (const host of servers.slice(0, MAX_SERVERS)) {
-    const answer = await askHost(sessionOf, host, question);
+    const answer = await askAsRoot(sessionOf, host, OF_POOLS, { timeoutMs: POOLS_MS });
     const text = answer.ok ? parsePools(answer.value.stdout) : null;
     if (text !== null) return { host, text };
   }
@@ -113,8 +126,8 @@ export async function collectPools(
 
 type Answer = Scan & Pick<HostPins, "files">;
 
-const FILES = { script: HOST_PINS_SCRIPT, timeoutMs: FILES_MS, place: "all files" };
-const OBJECTS = { script: CLUSTER_PINS_SCRIPT, timeoutMs: OBJECTS_MS, place: "Kubernetes" };
+const FILES = { reading: OF_FILES, timeoutMs: FILES_MS, place: "all files" };
+const OBJECTS = { reading: OF_OBJECTS, timeoutMs: OBJECTS_MS, place: "Kubernetes" };
 
 async function askServers(
   sessionOf: SessionOf,
@@ -128,8 +141,7 @@ async function askServers(
 }
 
 async function addFlannel(sessionOf: SessionOf, host: HostId, look: Answer): Promise<Answer> {
-  const script = [TOOL_PATH, ASK_KUBECTL, readFileSync(FLANNEL_SCRIPT, "utf8"), "print_flannel"].join("\n");
-  const answer = await askHost(sessionOf, host, { script, words: [], timeoutMs: FLANNEL_MS });
+  const answer = await askAsRoot(sessionOf, host, OF_FLANNEL, { timeoutMs: FLANNEL_MS });
   const objects = answer.ok ? parseFlannel(answer.value.stdout) : null;
   if (objects === null)
     return { ...look, unread: [...look.unread, { place: "flannel's settings", why: "failed" }] };
@@ -144,9 +156,9 @@ async function addFlannel(sessionOf: SessionOf, host: HostId, look: Answer): Pro
 async function ask(
   sessionOf: SessionOf,
   host: HostId,
-  { script, timeoutMs, place }: typeof FILES,
+  { reading, timeoutMs, place }: typeof FILES,
 ): Promise<Answer> {
-  const answer = await askHost(sessionOf, host, { script: `${TOOL_PATH}\n${script}`, words: [], timeoutMs });
+  const answer = await askAsRoot(sessionOf, host, reading, { timeoutMs });
   const stdout = answer.ok ? answer.value.stdout : "";
   const texts = { [POOLS_FILE]: parsePools(stdout), [POD_NETWORK_FILE]: parsePodNetwork(stdout) };
   return {

@@ -31,7 +31,7 @@ export interface NoAnswer {
 }
 
 /** A script and its arguments. */
-export interface ScriptQuestion {
+export interface ScriptQuestion extends Pick<HostCommand, "request"> {
   readonly script: string;
   readonly words: readonly string[];
   readonly timeoutMs: number;
@@ -46,9 +46,13 @@ export interface ScriptQuestion {
 export async function askHost(
   sessionOf: SessionOf,
   host: HostId,
-  { script, words, timeoutMs, openingMs = OPENING_MS }: ScriptQuestion,
+  { script, words, request, timeoutMs, openingMs = OPENING_MS }: ScriptQuestion,
 ): Promise<Result<ScriptAnswer, NoAnswer>> {
-  const command: HostCommand = { words: ["sh", "-c", script, "sh", ...words], timeoutMs };
+  const command: HostCommand = {
+    words: ["sh", "-c", script, "sh", ...words],
+    ...(request && { request }),
+    timeoutMs,
+  };
   try {
     const opened = await within(openingMs, sessionOf(host));
     if (opened === TOO_LATE) {

@@ -12,7 +12,7 @@ interface Waiting {
 /**
  * Sessions for probes: the commands that a host is given at the same moment travel as one request, and run side by side. So they cost one
  * round trip, and none waits while another waits for a reply that never comes. They share the longest of their timeouts, and their standard
- * error. A command with input travels alone.
+ * error. A command with input travels alone, and so does one that may go to the host program.
  */
 export function joinCommands(sessionOf: SessionOf): SessionOf {
   const gathering = new Map<HostId, Waiting[]>();
@@ -32,7 +32,7 @@ export function joinCommands(sessionOf: SessionOf): SessionOf {
     return ok({
       close: () => session.close(),
       run: (command) =>
-        command.input === undefined
+        command.input === undefined && !(command.request && session.sendsRequests)
           ? new Promise((answer) => gather(host, session, { command, answer }))
           : session.run(command),
     });

@@ -1,8 +1,8 @@
 import { TOOL_PATH } from "#hosts/process/index.js";
 import type { HostId } from "#model/index.js";
 import type { HolderSighting } from "#model/probes/index.js";
-import { askHost } from "./ask-host.js";
 import { inParallel } from "./in-parallel.js";
+import { askAsRoot, type RootReading } from "./root-reading.js";
 import type { SessionOf } from "./session.js";
 
 /** What one host knows of an address. */
@@ -82,6 +82,13 @@ for address do ask 2>/dev/null </dev/null | sed "s/^/$address /" & done
 wait
 `;
 
+/** Takes the means, and then the addresses. */
+export const HOLDERS_READING: RootReading = {
+  name: "holders",
+  script: () => ASK_SCRIPT,
+  takes: { characters: "0-9a-z.:", most: 10_000 },
+};
+
 const ASKING_MS = 15_000;
 const HOSTS_AT_ONCE = 16;
 
@@ -98,7 +105,7 @@ export async function askAddresses(
 ): Promise<readonly AddressAnswer[]> {
   const all = await inParallel([...questions], HOSTS_AT_ONCE, async ([observer, addresses]) => {
     const words = [means, ...addresses];
-    const answer = await askHost(sessionOf, observer, { script: ASK_SCRIPT, words, timeoutMs: ASKING_MS });
+    const answer = await askAsRoot(sessionOf, observer, HOLDERS_READING, { words, timeoutMs: ASKING_MS });
     return addresses.map((address) =>
       answer.ok
         ? parseAddressAnswer(observer, address, answer.value.stdout)

@@ -1,8 +1,9 @@
-import { err, type HostId, ok, type Result, type Unreachable } from "#model/index.js";
+import { err, type HostId, type HostSession, ok, type Result, type Unreachable } from "#model/index.js";
 import { type Elevation, elevate, HOST_PROGRAM } from "./elevation.js";
 import type { Greeted } from "./greet-shell.js";
 import { say } from "./messages.js";
 import { ShellSession } from "./shell-session.js";
+import { UserSession } from "./user-session.js";
 
 const SUDO_CHECK_MS = 15_000;
 /** The exit code of sudo(8) when it refuses. `sh` uses a different one if the host program is not installed yet. */
@@ -11,11 +12,16 @@ const SUDO_REFUSES = 1;
 /** One login on a host: its shell, and how to become root from it. Owns the shell. */
 export class HostConnection {
   readonly session: ShellSession;
+  /** The same shell, for probes. */
+  readonly probeSession: HostSession;
   readonly #greeted: Greeted;
   #elevation: Elevation | null = null;
+  #firstTry: Promise<unknown> | null = null;
 
   constructor(host: HostId, greeted: Greeted) {
     this.session = new ShellSession(host, greeted.child);
+    this.probeSession =
+      greeted.user === 0 ? this.session : new UserSession(this.session, () => this.#tryRoot());
     this.#greeted = greeted;
   }
 
@@ -26,6 +32,13 @@ export class HostConnection {
     if (typeof found === "string") return err(say.notRoot(this.session.host, found));
     this.#elevation = found;
     return ok(found);
+  }
+
+  /** Probes ask sudo only once, because it logs each refusal, and may be slow. */
+  async #tryRoot(): Promise<Elevation | null> {
+    this.#firstTry ??= this.findRoot();
+    await this.#firstTry;
+    return this.#elevation;
   }
 
   /**

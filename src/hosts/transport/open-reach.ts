@@ -15,7 +15,7 @@ export function openReach(connect: Connect): Reach {
       const connections = cached(hosts, host, () => new HostConnections((wanted) => connect(host, wanted)));
       if (purpose === "change") return connections.openRoot(use);
       const opened = await connections.share(purpose);
-      return opened.ok ? { ok: true, value: opened.value.session } : opened;
+      return opened.ok ? { ok: true, value: opened.value.probeSession } : opened;
     },
     close: async () => {
       await Promise.all([...hosts.values()].map((connections) => connections.close()));

@@ -13,7 +13,7 @@ export function findUnlistedConnections(host: string, traffic: Traffic | undefin
   if (unread > 0)
     return lacks(
       `\`${host}\` could not list the ${unread} that it tracks`,
-      "Log in as root, and install `conntrack` there.",
+      "Install `conntrack` there, and log in as root. Under the narrow sudo rule, reinstall the host program.",
     );
   if (overLimit === 0) return null;
   return lacks(

@@ -20,5 +20,5 @@ export {
   type AddressPairs,
   copyVrrpInstance,
   removeVrrpInstance,
-  testVrrpInstance,
+  TEST_VRRP_INSTANCE,
 } from "./vrrp-instance.js";

@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import { describe, expect, it } from "vitest";
 import type { Activation } from "#model/index.js";
 import { withFiles } from "../../../test/builders/plan-files.js";
-import { copyVrrpInstance, removeVrrpInstance, testVrrpInstance } from "./vrrp-instance.js";
+import { copyVrrpInstance, removeVrrpInstance, TEST_VRRP_INSTANCE } from "./vrrp-instance.js";
 
 const PAIRS = [
   ["10.0.0.10", "10.1.0.10"],
@@ -50,7 +50,7 @@ describe("The instance of a virtual IP in keepalived's config", () => {
   });
 
   it("is looked for before the run", () => {
-    const test = { save: `${testVrrpInstance("10.0.0.10")}; exit` };
+    const test = { save: `set -- 10.0.0.10; ${TEST_VRRP_INSTANCE}; exit` };
     expect([instance("10.0.0"), OTHERS].map((config) => edited(test, config))).toEqual(["", null]);
   });
 

@@ -47,11 +47,9 @@ export function removeVrrpInstance(pairs: AddressPairs): Activation {
   };
 }
 
-/** A line for `sh` that changes nothing, and fails unless keepalived runs and has such an instance. Only root may be able to tell. */
-export function testVrrpInstance(address: string): string {
-  const test = `awk -v pairs='${address} ${address}' 'function done() {} ${EACH_BLOCK}' ${CONFIG}`;
-  return `systemctl -q is-active keepalived && [ -e ${CONFIG} ] && { [ ! -r ${CONFIG} ] || ${test}; }`;
-}
+/** A line for `sh` that changes nothing, and fails unless keepalived runs and has such an instance for `$1`. Only root may be able to tell. */
+export const TEST_VRRP_INSTANCE = `systemctl -q is-active keepalived && [ -e ${CONFIG} ] &&
+  { [ ! -r ${CONFIG} ] || awk -v pairs="$1 $1" 'function done() {} ${EACH_BLOCK}' ${CONFIG}; }`;
 
 function editConfig(pairs: AddressPairs, edit: string): Activation {
   const [old, young] = ['"$SAVED/old"', '"$SAVED/new"'];

@@ -1,5 +1,5 @@
 import type { Learnt, RunPhase, RunPorts, RunProgram } from "#apply/engine/index.js";
-import { askHost, inParallel } from "#hosts/probe/index.js";
+import { askAsRoot, inParallel, type RootReading } from "#hosts/probe/index.js";
 import { groupBy, type Host, type HostId, hostId, mapHosts, type Snapshot } from "#model/index.js";
 import {
   type GuardedStep,
@@ -172,8 +172,12 @@ function workOf({ files, modules, activations }: GuardedStep): string {
 
 const STORED_RULES = `for file in /etc/default/ufw /etc/ufw/*.rules /etc/firewalld/*.conf /etc/firewalld/*/*.xml /etc/config/firewall \\
   /etc/nftables.conf /etc/nftables.d/* /etc/nftables/* /etc/iptables/*; do
-  case " $* " in *" $file "*) ;; *) cat "$file" 2>/dev/null ;; esac
-done | sha256sum`;
+  [ ! -f "$file" ] || set -- "$@" "$file"
+done
+sha256sum /dev/null "$@"`;
+
+/** The digests of the firewalls' files. It fails if one cannot be read. */
+export const STORED_RULES_READING: RootReading = { name: "stored-rules", script: () => STORED_RULES };
 
 /** A firewall that is switched on also loads files that the step does not write, and those may differ from host to host. */
 async function sumStoredRules(
@@ -181,10 +185,8 @@ async function sumStoredRules(
   host: HostId,
   { files }: GuardedStep,
 ): Promise<string | null> {
-  const answer = await askHost(sessionOf, host, {
-    script: STORED_RULES,
-    words: files.map(({ at }) => at),
-    timeoutMs: 10_000,
-  });
-  return answer.ok && answer.value.code === 0 ? answer.value.stdout : null;
+  const answer = await askAsRoot(sessionOf, host, STORED_RULES_READING, { timeoutMs: 10_000 });
+  if (!answer.ok || answer.value.code !== 0) return null;
+  const lines = answer.value.stdout.split("\n");
+  return lines.filter((line) => !files.some(({ at }) => line.endsWith(` ${at}`))).join("\n");
 }

@@ -1,7 +1,14 @@
 import { randomUUID } from "node:crypto";
 import type { Heartbeats } from "#apply/engine/index.js";
 import { ASK_KUBECTL } from "#hosts/discover/index.js";
-import { askHost, inParallel, type SessionOf, TOOL_PATH } from "#hosts/probe/index.js";
+import {
+  askAsRoot,
+  askHost,
+  inParallel,
+  type RootReading,
+  type SessionOf,
+  TOOL_PATH,
+} from "#hosts/probe/index.js";
 import type { HostId } from "#model/index.js";
 import type { HealthBaseline, Unready } from "./baseline.js";
 import { beatOf, POD_FIELDS, parsePod, sendRareProbes } from "./pod-probes.js";
@@ -20,6 +27,13 @@ list 'lease{"\\t"}{.metadata.name}{"\\t"}{.spec.renewTime}' leases.coordination.
   list 'failed{"\\t"}{.involvedObject.uid}{"\\t"}{.count}' events -A --field-selector reason=Unhealthy &&
   echo "complete$mark"
 `;
+
+/** Takes a UUID. */
+export const HEARTBEATS_READING: RootReading = {
+  name: "heartbeats",
+  script: () => SCRIPT,
+  takes: { characters: "0-9a-f-", most: 1 },
+};
 
 /** k3s is ready before its flannel, and the old routes work until then. flannel writes this file once it has set up its network. */
 const FLANNEL_SCRIPT = `
@@ -100,7 +114,10 @@ async function askServers(
 ): Promise<{ readonly host: HostId; readonly rowsOf: (kind: string) => readonly Row[] } | null> {
   const mark = randomUUID();
   for (const { host } of servers) {
-    const answer = await askHost(sessionOf, host, { script: SCRIPT, words: [mark], timeoutMs: TIMEOUT_MS });
+    const answer = await askAsRoot(sessionOf, host, HEARTBEATS_READING, {
+      words: [mark],
+      timeoutMs: TIMEOUT_MS,
+    });
     const lines = answer.ok ? answer.value.stdout.split(`${mark}\n`) : [];
     const rowsOf = (kind: string): readonly Row[] =>
       lines.filter((line) => line.startsWith(`${kind}\t`)).map((line) => line.split("\t").slice(1));

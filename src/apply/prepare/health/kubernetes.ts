@@ -1,5 +1,5 @@
 import { ASK_KUBECTL } from "#hosts/discover/index.js";
-import { askHost, type SessionOf, TOOL_PATH } from "#hosts/probe/index.js";
+import { askAsRoot, type RootReading, type SessionOf, TOOL_PATH } from "#hosts/probe/index.js";
 import type { HostId } from "#model/index.js";
 
 /** What the API server says; `absent`: the host has no kubectl. */
@@ -42,12 +42,14 @@ pods=$(ask get pods -A -o 'jsonpath={range .items[*]}pod {.metadata.namespace}/{
 printf 'seen\\n%s\\n%s\\n' "$nodes" "$pods"
 `;
 
+/** The nodes and pods. */
+export const KUBERNETES_READING: RootReading = { name: "kubernetes", script: () => KUBERNETES_SCRIPT };
+
 const KUBERNETES_MS = 25_000;
 
 /** Asks the API server through a host's kubectl. Never throws. */
 export async function askKubernetes(sessionOf: SessionOf, host: HostId): Promise<KubernetesView> {
-  const question = { script: KUBERNETES_SCRIPT, words: [], timeoutMs: KUBERNETES_MS };
-  const answer = await askHost(sessionOf, host, question);
+  const answer = await askAsRoot(sessionOf, host, KUBERNETES_READING, { timeoutMs: KUBERNETES_MS });
   if (!answer.ok) return { kind: "not-measured", why: answer.error.why };
   return parseKubernetes(answer.value.stdout);
 }

@@ -1,4 +1,4 @@
-import { askHost, type SessionOf, TOOL_PATH } from "#hosts/probe/index.js";
+import { askAsRoot, type RootReading, type SessionOf, TOOL_PATH } from "#hosts/probe/index.js";
 import { DISTRIBUTIONS, type HostId, NODE_UNIT_GLOBS } from "#model/index.js";
 import { shellCommand } from "#model/text/index.js";
 import { say } from "./messages.js";
@@ -52,15 +52,22 @@ for words do
 done
 `;
 
+/** A caller chooses only the time. With phrases of its own, it could search the logs for a secret. */
+export const LOGS_READING: RootReading = {
+  name: "logs",
+  script: () => LOGS_SCRIPT,
+  takes: { characters: "0-9", most: 1 },
+  fixedWords: DISTRESS,
+};
+
 const HOPELESS: readonly string[] = ["no-journalctl", "no-right", "no-pod-log"];
 
 const LOGS_MS = 30_000;
 
 /** Counts distress messages in a host's cluster units and etcd pod since a time by the host's clock. Never throws. */
 export async function askLogs(sessionOf: SessionOf, host: HostId, sinceSeconds: number): Promise<HostLogs> {
-  const answer = await askHost(sessionOf, host, {
-    script: LOGS_SCRIPT,
-    words: [String(sinceSeconds), ...DISTRESS],
+  const answer = await askAsRoot(sessionOf, host, LOGS_READING, {
+    words: [String(sinceSeconds)],
     timeoutMs: LOGS_MS,
   });
   if (!answer.ok) return { kind: "not-measured", why: answer.error.why, isHopeless: false };

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { QUORUM_SCRIPT } from "#formats/quorum/index.js";
-import { askHost, inParallel, type SessionOf, TOOL_PATH } from "#hosts/probe/index.js";
+import { askAsRoot, inParallel, type RootReading, type SessionOf, TOOL_PATH } from "#hosts/probe/index.js";
 import { type HostId, tryParseJson } from "#model/index.js";
 import type { Quorum } from "#model/quorum/index.js";
 import { say } from "./messages.js";
@@ -25,6 +25,13 @@ const SCRIPTS = {
   corosync: `${QUORUM_SCRIPT}corosync-quorumtool -s; corosync-cfgtool -s; [ -z "$(ha_resources)" ] || echo 'HA: active'`,
   ceph: 'ask() { timeout 10 ceph --connect-timeout 5 --format json "$@"; }; ask quorum_status && echo && ask osd dump',
 };
+
+/** What each kind of cluster says of its members. */
+export const QUORUM_READINGS: Readonly<Record<Quorum["kind"], RootReading>> = {
+  corosync: { name: "corosync", script: () => `${TOOL_PATH}\n${SCRIPTS.corosync}` },
+  ceph: { name: "ceph", script: () => `${TOOL_PATH}\n${SCRIPTS.ceph}` },
+};
+
 const TIMEOUT_MS = 25_000;
 
 /** The answers of those hosts that give one. Never throws. */
@@ -33,9 +40,8 @@ export async function askQuorum(
   kind: Quorum["kind"],
   hosts: readonly HostId[],
 ): Promise<readonly QuorumStatus[]> {
-  const question = { script: `${TOOL_PATH}\n${SCRIPTS[kind]}`, words: [], timeoutMs: TIMEOUT_MS };
   const answers = await inParallel(hosts, 16, async (host) => {
-    const answer = await askHost(sessionOf, host, question);
+    const answer = await askAsRoot(sessionOf, host, QUORUM_READINGS[kind], { timeoutMs: TIMEOUT_MS });
     return answer.ok ? (kind === "ceph" ? parseCeph : parseCorosync)(host, answer.value.stdout) : null;
   });
   return answers.filter((status) => status !== null);

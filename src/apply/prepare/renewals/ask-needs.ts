@@ -1,6 +1,13 @@
 import { readFileSync } from "node:fs";
 import { packagePath } from "#disk/index.js";
-import { askHost, askResolver, type NoAnswer, type SessionOf, TOOL_PATH } from "#hosts/probe/index.js";
+import {
+  askAsRoot,
+  askResolver,
+  type NoAnswer,
+  type RootReading,
+  type SessionOf,
+  TOOL_PATH,
+} from "#hosts/probe/index.js";
 import { distinctBy, type HostId, ok, type Result } from "#model/index.js";
 import { type HeldName, NAME_SEARCH, parseHeldNames } from "./held-names.js";
 
@@ -38,10 +45,16 @@ export interface HostNeeds {
 const SCRIPT = packagePath("host/read/needs.sh");
 const QUESTION_MS = 20_000;
 
-/** Reads a host without privilege, and sends no packet. */
+/** Some of the files that name servers are root's, such as those of WireGuard. */
+export const NEEDS_READING: RootReading = {
+  name: "needs",
+  script: () => `${TOOL_PATH}\n${readFileSync(SCRIPT, "utf8")}`,
+  fixedWords: NAME_SEARCH,
+};
+
+/** Reads a host, and sends no packet. */
 export async function askNeeds(sessionOf: SessionOf, host: HostId): Promise<Result<HostNeeds, NoAnswer>> {
-  const script = `${TOOL_PATH}\n${readFileSync(SCRIPT, "utf8")}`;
-  const answer = await askHost(sessionOf, host, { script, words: NAME_SEARCH, timeoutMs: QUESTION_MS });
+  const answer = await askAsRoot(sessionOf, host, NEEDS_READING, { timeoutMs: QUESTION_MS });
   if (!answer.ok) return answer;
   const needs = parseNeeds(answer.value.stdout);
   if (needs.names.length === 0 && !needs.addresses.some(({ isGiven }) => isGiven)) return ok(needs);

@@ -1,7 +1,7 @@
 import { findBalancers, POOLS_FILE, readManifest } from "#formats/pins/index.js";
 import { askPools } from "#hosts/collect/index.js";
 import { ASK_KUBECTL } from "#hosts/discover/index.js";
-import { askHost, type SessionOf, TOOL_PATH } from "#hosts/probe/index.js";
+import { askAsRoot, type RootReading, type SessionOf, TOOL_PATH } from "#hosts/probe/index.js";
 import type { HostId } from "#model/index.js";
 import { familyOf, formatIp, IPV6, type Ip, parseIp } from "#model/ip/index.js";
 import type { BalancedService } from "#model/pools/index.js";
@@ -44,6 +44,18 @@ const POLICIES = `
 kinds=$(ask api-resources --verbs=list -o name | grep '^[a-z]*networkpolicies[.]' | tr '\\n' ,)
 [ -n "$kinds" ] && ask get "\${kinds%,}" -A -o 'jsonpath={range .items[*]}policy|{.metadata.namespace}{"\\n"}{end}'`;
 
+/** The Services, and whether their endpoints are ready. */
+export const SERVICES_READING: RootReading = {
+  name: "services",
+  script: () => `${TOOL_PATH}\n${ASK_KUBECTL}${SERVICES}`,
+};
+
+/** The namespaces of network policies. */
+export const POLICIES_READING: RootReading = {
+  name: "policies",
+  script: () => `${TOOL_PATH}\n${ASK_KUBECTL}${POLICIES}`,
+};
+
 /** Web servers are used to connections that send nothing. */
 const WEB_PORTS = [80, 443, 8080, 8443];
 
@@ -52,7 +64,9 @@ export async function askServices(
   sessionOf: SessionOf,
   servers: readonly HostId[],
 ): Promise<readonly ProbedService[] | null> {
-  const rows = (await askServers(sessionOf, servers, SERVICES))?.split("\n").map((line) => line.split("|"));
+  const rows = (await askServers(sessionOf, servers, SERVICES_READING))
+    ?.split("\n")
+    .map((line) => line.split("|"));
   if (rows === undefined) return null;
   const ready = new Set(
     rows.flatMap(([kind, name, states]) => (kind === "slice" && states?.includes("true") ? name : [])),
@@ -67,7 +81,7 @@ export async function askPolicies(
   sessionOf: SessionOf,
   servers: readonly HostId[],
 ): Promise<ReadonlySet<string> | null> {
-  const text = await askServers(sessionOf, servers, POLICIES);
+  const text = await askServers(sessionOf, servers, POLICIES_READING);
   return text === null ? null : new Set(text.split("\n").flatMap((line) => line.split("|")[1] ?? []));
 }
 
@@ -83,11 +97,10 @@ export async function askBalanced(
 async function askServers(
   sessionOf: SessionOf,
   servers: readonly HostId[],
-  query: string,
+  reading: RootReading,
 ): Promise<string | null> {
-  const question = { script: `${TOOL_PATH}\n${ASK_KUBECTL}${query}`, words: [], timeoutMs: 25_000 };
   for (const server of servers) {
-    const answer = await askHost(sessionOf, server, question);
+    const answer = await askAsRoot(sessionOf, server, reading, { timeoutMs: 25_000 });
     if (answer.ok && answer.value.code === 0) return answer.value.stdout;
   }
   return null;

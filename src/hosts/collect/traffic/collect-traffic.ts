@@ -1,6 +1,13 @@
 import { readFileSync } from "node:fs";
 import { packagePath } from "#disk/index.js";
-import { askHost, inParallel, type SessionOf, TOOL_PATH, withNodeTools } from "#hosts/probe/index.js";
+import {
+  askAsRoot,
+  inParallel,
+  type RootReading,
+  type SessionOf,
+  TOOL_PATH,
+  withNodeTools,
+} from "#hosts/probe/index.js";
 import { type Host, type HostId, type Traffic, withDefinitions } from "#model/index.js";
 import { formatIp, type Ip, isPublicIp } from "#model/ip/index.js";
 import { indexAddresses, ownIps } from "./fleet-addresses.js";
@@ -15,6 +22,13 @@ const MAX_ROWS = 20_000;
 /** Six tables, with 5 s for each. */
 const TABLES_MS = 40_000;
 const AT_ONCE = 16;
+
+/** Sockets and tracked connections. */
+export const TRAFFIC_READING: RootReading = {
+  name: "traffic",
+  script: () => withNodeTools(`${TOOL_PATH}\n${withDefinitions(readFileSync(SCRIPT, "utf8"))}`),
+  fixedWords: [String(MAX_ROWS)],
+};
 
 /**
  * The traffic of each of these hosts whose state is known and that answers, with the ways in marked. Other machines' public addresses
@@ -71,7 +85,6 @@ export async function collectSockets(sessionOf: SessionOf, host: HostId): Promis
 }
 
 async function askTables(sessionOf: SessionOf, host: HostId): Promise<TrafficTables | null> {
-  const script = withNodeTools(`${TOOL_PATH}\n${withDefinitions(readFileSync(SCRIPT, "utf8"))}`);
-  const answer = await askHost(sessionOf, host, { script, words: [String(MAX_ROWS)], timeoutMs: TABLES_MS });
+  const answer = await askAsRoot(sessionOf, host, TRAFFIC_READING, { timeoutMs: TABLES_MS });
   return answer.ok ? parseTables(answer.value.stdout) : null;
 }

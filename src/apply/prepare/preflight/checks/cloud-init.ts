@@ -1,4 +1,5 @@
 import { filesOf, textOf } from "#apply/engine/index.js";
+import { type RootReading, TOOL_PATH } from "#hosts/probe/index.js";
 import { CLOUD_INIT_WRITES_NETWORK, type HostId } from "#model/index.js";
 import type { PreflightContext, PreflightRule } from "./check.js";
 import { askAll, failed, nameOf, warning } from "./finding.js";
@@ -14,6 +15,12 @@ const AT_EVERY_BOOT = /^(?:azure|gce|hetzner|scaleway|smartos|rbx|aliyun)/;
 const SCRIPT = `${CLOUD_INIT_WRITES_NETWORK} || exit 0
 cat /run/cloud-init/cloud-id 2>/dev/null || echo unknown`;
 
+/** Installers leave settings that only root may read. */
+export const CLOUD_INIT_READING: RootReading = {
+  name: "cloud-init",
+  script: () => `${TOOL_PATH}\n${SCRIPT}`,
+};
+
 /** @preflight `cloud-init`: cloud-init will not undo the change at the next boot (`cloud-init:HOST`). */
 export const cloudInit: PreflightRule = {
   name: "cloud-init",
@@ -22,7 +29,7 @@ export const cloudInit: PreflightRule = {
   look: (context) =>
     askAll(context, {
       hosts: hostsWithItsFiles(context),
-      script: SCRIPT,
+      script: CLOUD_INIT_READING,
       what: "the cloud-init settings",
       neededBy: "cloud-init",
       kind: "gets a file that cloud-init writes",

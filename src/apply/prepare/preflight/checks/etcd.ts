@@ -1,5 +1,5 @@
-import { askHost, inParallel, TOOL_PATH } from "#hosts/probe/index.js";
-import { type Cluster, DISTRIBUTIONS } from "#model/index.js";
+import { askAsRoot, inParallel, type RootReading, TOOL_PATH } from "#hosts/probe/index.js";
+import { type Cluster, DISTRIBUTIONS, type Distribution, memoized } from "#model/index.js";
 import { askMember, type MemberHealth } from "../../health/member.js";
 import { wordsOf } from "../../health/quorum.js";
 import { ETCD_SNAPSHOT, listSavers, nameOfUnsaved } from "../../program/snapshot-savers.js";
@@ -68,6 +68,14 @@ echo "seen $time $(date +%s) $check $newest"
 `;
 }
 
+/** That script for one distribution, so that no caller chooses the directory. */
+export const snapshotReading = memoized(
+  (name: Distribution): RootReading => ({
+    name: `${name}-snapshot`,
+    script: () => snapshotScript(DISTRIBUTIONS[name].snapshots.folder),
+  }),
+);
+
 const SNAPSHOT_MS = 30_000;
 const OLD_SECONDS = 24 * 3600;
 
@@ -99,7 +107,7 @@ async function inspectSnapshots(
   { sessionOf, program }: PreflightContext,
   cluster: Cluster,
 ): Promise<PreflightFinding> {
-  const { folder, command } = DISTRIBUTIONS[cluster.distribution].snapshots;
+  const { command } = DISTRIBUTIONS[cluster.distribution].snapshots;
   const saving = program.phases
     .flatMap(({ steps }) => steps)
     .filter(({ forward }) => forward.some(([first]) => first === "kubeadm-snapshot"));
@@ -108,9 +116,7 @@ async function inspectSnapshots(
   )
     return fine(say.ownSnapshot(cluster.name, DISTRIBUTIONS.kubeadm.snapshots.folder));
   const answers = await inParallel(cluster.servers, 8, async ({ host }) => {
-    const answer = await askHost(sessionOf, host, {
-      script: snapshotScript(folder),
-      words: [],
+    const answer = await askAsRoot(sessionOf, host, snapshotReading(cluster.distribution), {
       timeoutMs: SNAPSHOT_MS,
     });
     return answer.ok ? answer.value.stdout : "";

@@ -1,4 +1,11 @@
-import { askHost, inParallel, type ScriptAnswer, TOOL_PATH } from "#hosts/probe/index.js";
+import {
+  askAsRoot,
+  askHost,
+  inParallel,
+  type RootReading,
+  type ScriptAnswer,
+  TOOL_PATH,
+} from "#hosts/probe/index.js";
 import type { CommandWords, FleetHost, HostId } from "#model/index.js";
 import type { PreflightContext, PreflightFinding } from "./check.js";
 import { say } from "./messages.js";
@@ -97,8 +104,10 @@ export interface HostQuestion {
   readonly hosts: readonly HostId[] | null;
   /** The check that needs the answer; null if no answer could stop the run. */
   readonly neededBy: string | null;
-  /** Fixed text of `sh`. */
-  readonly script: string;
+  /** Fixed text of `sh`, or a reading that needs root. */
+  readonly script: string | RootReading;
+  /** Its arguments. Missing: none. */
+  readonly words?: readonly string[];
   /** What is read; follows "cannot check". */
   readonly what: string;
   /** What the hosts are or do, as a verb phrase, for the message if there are none. */
@@ -115,15 +124,14 @@ export async function askAll(
   context: PreflightContext,
   question: HostQuestion,
 ): Promise<readonly PreflightFinding[]> {
-  const { hosts, script, what, judge, neededBy } = question;
+  const { hosts, script, words = [], what, judge, neededBy } = question;
   if (hosts === null) return [passedOver(say.noFleet)];
   if (hosts.length === 0) return [notApplicable(say.onlyOthers(question.kind))];
   const found = await inParallel(hosts, 32, async (host) => {
-    const answer = await askHost(context.sessionOf, host, {
-      script: `${TOOL_PATH}\n${script}`,
-      words: [],
-      timeoutMs: QUESTION_MS,
-    });
+    const asked = { words, timeoutMs: QUESTION_MS };
+    const answer = await (typeof script === "string"
+      ? askHost(context.sessionOf, host, { ...asked, script: `${TOOL_PATH}\n${script}` })
+      : askAsRoot(context.sessionOf, host, script, asked));
     if (answer.ok) return judge(answer.value, host).map((finding) => ({ ...finding, host }));
     const detail = say.notRead(what, answer.error.why);
     return [neededBy === null ? { ...warning(detail, ""), host } : unanswered(neededBy, host, detail)];

@@ -1,4 +1,5 @@
 import { describeReadings } from "#apply/engine/index.js";
+import { type RootReading, TOOL_PATH } from "#hosts/probe/index.js";
 import { hostId } from "#model/index.js";
 import { FIRST_HOST, nameOfForecast } from "../../guarded/guarded-ports.js";
 import { bringsOwnPath, listSilent, NEW_DNS, queryNewServers } from "../../guarded/new-dns.js";
@@ -34,6 +35,9 @@ export const newDns: PreflightRule = {
   },
 };
 
+/** Whether readings run as root. */
+export const USER_READING: RootReading = { name: "user", script: () => `${TOOL_PATH}\nid -u` };
+
 /**
  * What is learnt from a changed host includes its firewall, which only root can read.
  *
@@ -49,7 +53,7 @@ export const firstHost: PreflightRule = {
   look: async (context) => {
     const findings = await askAll(context, {
       hosts: (context.guardedSteps ?? []).map(({ host }) => hostId(host)),
-      script: "id -u",
+      script: USER_READING,
       what: "which user logs in",
       neededBy: null,
       kind: "has a guarded step",

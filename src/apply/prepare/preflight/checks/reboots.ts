@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import type { TrialBoot } from "#apply/engine/index.js";
 import { packagePath } from "#disk/index.js";
-import { askHost, inParallel } from "#hosts/probe/index.js";
+import { askAsRoot, askHost, inParallel, type RootReading } from "#hosts/probe/index.js";
 import { grouped, type Host, type HostId, isDefaultRoute, type Snapshot } from "#model/index.js";
 import { type Ip, parseIp } from "#model/ip/index.js";
 import { few, fewQuoted } from "#model/text/index.js";
@@ -67,6 +67,12 @@ function findUntestedFiles({ program: { phases, boots = [] } }: CheckContext): r
 const SCRIPT = packagePath("host/read/boot-risks.sh");
 const QUESTION_MS = 20_000;
 
+/** Only root may read /etc/crypttab on some systems. */
+export const BOOT_RISKS_READING: RootReading = {
+  name: "boot-risks",
+  script: () => readFileSync(SCRIPT, "utf8"),
+};
+
 /** By the first word of a line of that script. */
 const RISKS: Readonly<Record<string, (value: string) => Risk>> = {
   "no-systemd": () => ({
@@ -92,8 +98,7 @@ const RISKS: Readonly<Record<string, (value: string) => Risk>> = {
 };
 
 async function askForRisks({ sessionOf }: CheckContext, host: HostId): Promise<readonly Risk[]> {
-  const script = readFileSync(SCRIPT, "utf8");
-  const answer = await askHost(sessionOf, host, { script, words: [], timeoutMs: QUESTION_MS });
+  const answer = await askAsRoot(sessionOf, host, BOOT_RISKS_READING, { timeoutMs: QUESTION_MS });
   if (!answer.ok)
     return [{ name: "unanswered", why: `It cannot be checked for a reboot: ${answer.error.why}`, hint: "" }];
   return answer.value.stdout.split("\n").flatMap((line) => {

@@ -1,8 +1,8 @@
-import { type AddressAnswer, askAddresses } from "#hosts/probe/index.js";
+import { type AddressAnswer, askAddresses, type RootReading, TOOL_PATH } from "#hosts/probe/index.js";
 import { type Cluster, groupBy, hostId } from "#model/index.js";
 import { formatIp, type Ip } from "#model/ip/index.js";
 import { countHolders } from "#model/probes/index.js";
-import { testVrrpInstance } from "#plan/activation/index.js";
+import { TEST_VRRP_INSTANCE } from "#plan/activation/index.js";
 import { VIRTUAL_ADDRESS } from "../../gate-probes/holder-cells.js";
 import type { PreflightContext, PreflightFinding, PreflightRule } from "./check.js";
 import { askAll, failed, fine, nameOf, notApplicable, warning } from "./finding.js";
@@ -28,6 +28,13 @@ export const virtualAddress: PreflightRule = {
   },
 };
 
+/** Takes the address. */
+export const VRRP_READING: RootReading = {
+  name: "vrrp",
+  script: () => `${TOOL_PATH}\n${TEST_VRRP_INSTANCE}`,
+  takes: { characters: "0-9a-f.:", most: 1 },
+};
+
 /** A plan assumes that keepalived holds an address that it moves. Its step would find out only after the servers have restarted. */
 async function inspectMoved(context: PreflightContext): Promise<readonly PreflightFinding[]> {
   const moved = (context.guardedSteps ?? []).flatMap(({ host, movedVip }) =>
@@ -36,7 +43,8 @@ async function inspectMoved(context: PreflightContext): Promise<readonly Preflig
   const found = [...groupBy(moved, ({ from }) => from)].map(([address, steps]) =>
     askAll(context, {
       hosts: steps.map(({ host }) => hostId(host)),
-      script: testVrrpInstance(address),
+      script: VRRP_READING,
+      words: [address],
       what: "keepalived's config",
       neededBy: "virtual-address",
       kind: "moves a virtual IP",
