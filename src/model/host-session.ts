@@ -57,13 +57,14 @@ export interface Unreachable extends NoSession {
  * Opens sessions. `change` sessions run as root (directly or through sudo) and are used only for the host program; `probe` sessions
  * need no privilege, but are root's if the user has full passwordless sudo. A lost session is reopened by asking again. A `change` session is a separate login, and so proves that the host is
  * reachable, unless it may be `kept`: then it may reuse an existing connection. A `sole` one is a new login that also takes the place
- * of all older connections, if it succeeds. An implementation without connection reuse always logs in.
+ * of all older connections, if it succeeds. A `booting` one is a new login to a host whose SSH server may not have started yet.
+ * An implementation without connection reuse always logs in.
  */
 export interface HostReach {
   readonly open: (
     host: HostId,
     purpose: "probe" | "change",
-    use?: "fresh" | "kept" | "sole",
+    use?: "fresh" | "kept" | "sole" | "booting",
   ) => Promise<Result<HostSession, Unreachable>>;
 }
 

@@ -55,7 +55,7 @@ type Opening = Promise<Opened<HostConnection>>;
  * replaced if lost.
  */
 export class HostConnections {
-  readonly #connect: (purpose: Purpose) => Opening;
+  readonly #connect: (purpose: Purpose, use?: ConnectionUse) => Opening;
   readonly #openings = new Set<Opening>();
   readonly #living = new Set<HostConnection>();
   /** Those that a `sole` one has replaced. Each closes by itself. */
@@ -63,7 +63,7 @@ export class HostConnections {
   #last: Opening | null = null;
   #shared: HostConnection | null = null;
 
-  constructor(connect: (purpose: Purpose) => Opening) {
+  constructor(connect: (purpose: Purpose, use?: ConnectionUse) => Opening) {
     this.#connect = connect;
   }
 
@@ -78,7 +78,7 @@ export class HostConnections {
 
   /** A root session, over the shared connection if it may be `kept`, otherwise over its own. */
   async openRoot(use: ConnectionUse): Promise<Opened<HostSession>> {
-    const opened = await (use === "kept" ? this.share("change") : this.#open("change"));
+    const opened = await (use === "kept" ? this.share("change") : this.#open("change", use));
     if (!opened.ok) return opened;
     const connection = opened.value;
     const access = await connection.findRoot();
@@ -120,8 +120,8 @@ export class HostConnections {
     return opened;
   }
 
-  async #open(purpose: Purpose): Opening {
-    const opening = this.#connect(purpose);
+  async #open(purpose: Purpose, use?: ConnectionUse): Opening {
+    const opening = this.#connect(purpose, use);
     this.#openings.add(opening);
     const opened = await opening;
     this.#openings.delete(opening);

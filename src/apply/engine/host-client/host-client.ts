@@ -58,7 +58,7 @@ export class HostClient {
   readonly #options: HostClientOptions;
   #session: HostSession | null = null;
   #hasClaimed = false;
-  #use: "kept" | "fresh" = "kept";
+  #use: "kept" | "fresh" | "booting" = "kept";
 
   constructor(options: HostClientOptions) {
     this.host = options.host;
@@ -254,8 +254,8 @@ export class HostClient {
   }
 
   /** The next request logs in again. */
-  async renew(): Promise<void> {
-    this.#use = "fresh";
+  async renew(use: "fresh" | "booting" = "fresh"): Promise<void> {
+    this.#use = use;
     const session = this.#session;
     this.#session = null;
     await session?.close();
@@ -273,7 +273,7 @@ export class HostClient {
     return answer;
   }
 
-  async #open(use: "kept" | "fresh" | "sole" = this.#use): Promise<HostSession | string> {
+  async #open(use: "kept" | "fresh" | "sole" | "booting" = this.#use): Promise<HostSession | string> {
     if (this.#session !== null) return this.#session;
     const opened = await this.#options.reach.open(this.host, "change", use);
     if (!opened.ok) {

@@ -31,11 +31,13 @@ export async function askBoot(
     ? client.tell([...words, String(rebootSecondsOf(program.policy))], moving.join(""))
     : client.tell(words, "", Math.max(COPYING_MS, client.requestTimeoutMs)));
   stopIfTakenOver(reply);
+  const mayBeDown = reply.kind === "unknown" || reply.kind === "unreachable";
+  if (mayBeDown && (action === "start" || action === "revert")) await client.renew("booting");
   if (reply.kind !== "done")
     return err({ why: reply.why, isRefused: reply.kind === "refused" && reply.reason?.code !== "busy" });
   const report = parseBootReport(reply.value);
   // A session does not always end when its host goes down.
-  if (report.ok && !report.value.hasRebooted && action !== "save") await client.renew();
+  if (report.ok && !report.value.hasRebooted && action !== "save") await client.renew("booting");
   return report.ok ? report : err({ why: report.error, isRefused: false });
 }
 

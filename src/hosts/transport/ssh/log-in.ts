@@ -26,6 +26,8 @@ export interface SshOpening {
   readonly prefix: readonly string[];
   readonly host: HostId;
   readonly memory: LoginMemory;
+  /** Whether the host has been told to reboot. */
+  readonly isBooting?: boolean;
 }
 
 /** Time allowed after connecting, for key exchange, login and shell startup on a busy host. */
@@ -71,7 +73,7 @@ function withoutPort(hop: SshHop): SshHop {
 }
 
 async function logInPatiently(
-  { ssh, prefix, host, memory }: SshOpening,
+  { ssh, prefix, host, memory, isBooting }: SshOpening,
   hops: readonly SshHop[],
   over: AbortSignal,
 ): Promise<HostConnection | SshFailure> {
@@ -79,6 +81,8 @@ async function logInPatiently(
   const withinMs = ssh.connectSeconds * 1000 * hops.length + LOGIN_MS;
   const agoMs = performance.now() - (memory.lastMs.get(host) ?? Number.NEGATIVE_INFINITY);
   const jumps = hops.slice(0, -1).map(({ destination }) => destination);
+  const waitsMs = isBooting ? BOOTING_WAITS_MS : REFUSED_WAITS_MS;
+  const refusedWaitsMs = agoMs < RECENT_MS ? waitsMs : [];
   for (let attempt = 1; ; attempt += 1) {
     const greeted = await greetShell([program, ...rest], {
       withinMs,
@@ -87,7 +91,7 @@ async function logInPatiently(
     });
     if (greeted.kind === "greeted") return new HostConnection(host, greeted);
     const failure = readSshFailure(host, greeted, jumps.join(" or ") || undefined);
-    const pauseMs = over.aborted ? null : pauseAfter(failure, attempt, agoMs);
+    const pauseMs = over.aborted ? null : pauseAfter(failure, attempt, refusedWaitsMs);
     if (pauseMs === null) return agoMs < RECENT_MS ? toldOfLimit(failure, host) : failure;
     await sleep(pauseMs, undefined, { signal: over }).catch(() => undefined);
   }
@@ -114,10 +118,16 @@ const RECENT_MS = 60_000;
  * wait.
  */
 const REFUSED_WAITS_MS: readonly number[] = [2000, 31_000];
+/** A booting host refuses until its server starts, while its timer runs. It has forgotten earlier logins, so five fit into any 30 s. */
+const BOOTING_WAITS_MS: readonly number[] = [2000, 6000, 8000, 8000, 9000, 31_000];
 
 /** How long to wait before the next attempt; null: there is none. */
-function pauseAfter({ turnedAway }: SshFailure, attempt: number, agoMs: number): number | null {
-  if (turnedAway === "refused") return agoMs < RECENT_MS ? (REFUSED_WAITS_MS[attempt - 1] ?? null) : null;
+function pauseAfter(
+  { turnedAway }: SshFailure,
+  attempt: number,
+  refusedWaitsMs: readonly number[],
+): number | null {
+  if (turnedAway === "refused") return refusedWaitsMs[attempt - 1] ?? null;
   if (turnedAway === null || attempt === MOST_DROPPED) return null;
   const longest = Math.min(LONGEST_WAIT_MS, FIRST_WAIT_MS * 2 ** attempt);
   return randomInt(Math.floor(longest / 2), longest);

@@ -105,7 +105,9 @@ export function openSshReach(options: SshReachOptions): SshReach {
   const { wordsOn, proxyOf, ...logins } = prepareLogins(options);
   const pins: ArpPins = new ArpPins({ open: (...asked) => reach.open(...asked) });
   const detours = options.detours && new Detours(options.detours, { ...logins, pins });
-  const reach = openReach((host, purpose) => detours?.connect(host, purpose) ?? logins.open(host));
+  const reach = openReach(
+    (host, purpose, use) => detours?.connect(host, purpose) ?? logins.open(host, use === "booting"),
+  );
   return {
     open: reach.open,
     close: async () => {
@@ -118,9 +120,11 @@ export function openSshReach(options: SshReachOptions): SshReach {
   };
 }
 
-function prepareLogins(
-  options: SshReachOptions,
-): Omit<DetourPorts, "pins"> & Pick<SshReach, "wordsOn" | "proxyOf"> {
+interface Logins extends Omit<DetourPorts, "pins">, Pick<SshReach, "wordsOn" | "proxyOf"> {
+  readonly open: (host: HostId, isBooting?: boolean) => Promise<Opened<HostConnection>>;
+}
+
+function prepareLogins(options: SshReachOptions): Logins {
   const ssh = sshOptionsOf(options);
   const prefix = options.prefix ?? [];
   const finder = finderOf(options);
@@ -141,7 +145,7 @@ function prepareLogins(
     return questions(async () => findWay(finder, host, await trusted(options, host, destination)));
   };
 
-  const open = async (host: HostId): Promise<Opened<HostConnection>> => {
+  const open = async (host: HostId, isBooting = false): Promise<Opened<HostConnection>> => {
     const way = await wayTo(host);
     if ("why" in way) return { ok: false, error: way };
     const others = (options.addressesOf?.(host) ?? []).filter(
@@ -149,7 +153,7 @@ function prepareLogins(
     );
     const all = { ...way, addresses: [...way.addresses, ...others] };
     const login = (): Promise<OpenedAt> =>
-      logins(() => openAnywhere({ way: all, ssh, prefix, host, memory }));
+      logins(() => openAnywhere({ way: all, ssh, prefix, host, memory, isBooting }));
     const { opened, address } = await (doorOf(doors, way)?.pass(host, login) ?? login());
     const isPinned = address !== undefined;
     if (isPinned) ways.set(host, { ...all, addresses: putFirst(address, all.addresses) });
