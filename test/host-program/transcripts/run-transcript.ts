@@ -12,7 +12,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { readHostProgram } from "#apply/prepare/index.js";
+import { WITHOUT_READINGS } from "../script-text.js";
 
 /** The only real programs on the PATH. None of them reaches a network or a process. */
 const REAL =
@@ -47,10 +47,8 @@ function install(directory: string): void {
     const found = (process.env["PATH"] ?? "").split(":").map((place) => join(place, name));
     symlinkSync(found.find(existsSync) ?? name, join(directory, "real", name));
   }
-  const { text } = readHostProgram();
   // The program takes a PID from the third part of such a path.
-  const confined = text
-    .replace(/^SYSTEM_PATH=.*\nPATH=\$\{PATH.*/m, "SYSTEM_PATH=/usr/bin")
+  const confined = WITHOUT_READINGS.replace(/^SYSTEM_PATH=.*\nPATH=\$\{PATH.*/m, "SYSTEM_PATH=/usr/bin")
     .replaceAll("/proc/[0-9]*", ".$&")
     .replace(/exec \/bin\/sh (-c "\$request".*)/, "{ shell $1; exit; }")
     .replace('/bin/sh "$@" </dev/null 3<&-', 'shell "$@" </dev/null 3<&-');
