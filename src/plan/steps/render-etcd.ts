@@ -87,6 +87,6 @@ function restartOf(program: NodeProgram): string {
 }
 
 /** The URL that other members connect to. */
-export function peerUrl(ip: Ip): string {
+function peerUrl(ip: Ip): string {
   return `https://${formatUrlHost(ip)}:2380`;
 }
