@@ -1,8 +1,8 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import { CHECKS } from "#apply/prepare/index.js";
 import { RULES } from "#checks/index.js";
-import { CHECKS } from "../../src/apply/prepare/preflight/checks.js";
-import { caveatSchema } from "../../src/plan/file/caveat-schema.js";
+import { caveatSchema } from "#plan/file/index.js";
 import { runHere } from "../cli/in-process.js";
 import { renderChecks } from "./generated/checks.js";
 import { CONTENTS, renderContents } from "./generated/contents.js";

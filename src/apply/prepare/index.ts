@@ -78,6 +78,7 @@ export { type HostsRequest, openHosts, reachableAddresses } from "./open-hosts.j
 export { JOURNAL, openFileJournals, withNotes } from "./open-journal.js";
 export type { OpenedHosts } from "./ports/opened-hosts.js";
 export type { PreflightContext } from "./preflight/checks/check.js";
+export { CHECKS } from "./preflight/checks.js";
 export { evaluateLiveFilters } from "./preflight/live-filters.js";
 export { PREFLIGHT_CHECKS, preflight } from "./preflight/preflight.js";
 export { type PreparedRun, prepareRun } from "./prepare.js";

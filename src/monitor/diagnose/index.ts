@@ -14,6 +14,11 @@
  * - `fleet`: weighs them with the simulator, chooses the causes, tests fixes and makes their plan.
  */
 
+export { CLUSTER_FAULTS } from "./catalog/cluster.js";
+export { faultIn } from "./catalog/faults.js";
+export { LINK_FAULTS } from "./catalog/links.js";
+export { ROUTE_FAULTS } from "./catalog/routes.js";
+export type { FaultDescription, FaultTable } from "./catalog/terms.js";
 export { diagnosePaste } from "./diagnose.js";
 export type { Cause, Diagnosis, Symptom, WayOut } from "./diagnosis.js";
 export { chooseArpQuestions, chooseServiceQuestions } from "./fleet/arp-questions.js";
@@ -22,4 +27,5 @@ export { findNewCause } from "./fleet/find-new-cause.js";
 export { describeStop } from "./fleet/fix.js";
 export { buildFixPlan, describeFix } from "./fleet/fix-plan.js";
 export type { PastedText } from "./paste/pieces.js";
+export { RULES } from "./rules/all.js";
 export { reviseExpectations } from "./scene/revise-expectations.js";

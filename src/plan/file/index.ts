@@ -6,6 +6,7 @@
  * Law: a plan file stands alone, and nothing that it claims is trusted.
  */
 
+export { caveatSchema } from "./caveat-schema.js";
 export {
   findChangedFiles,
   listHostFiles,

@@ -1,9 +1,5 @@
-import { CLUSTER_FAULTS } from "../../../src/monitor/diagnose/catalog/cluster.js";
-import { faultIn } from "../../../src/monitor/diagnose/catalog/faults.js";
-import { LINK_FAULTS } from "../../../src/monitor/diagnose/catalog/links.js";
-import { ROUTE_FAULTS } from "../../../src/monitor/diagnose/catalog/routes.js";
-import type { FaultDescription, FaultTable } from "../../../src/monitor/diagnose/catalog/terms.js";
-import { RULES } from "../../../src/monitor/diagnose/rules/all.js";
+import type { FaultDescription, FaultTable } from "#monitor/diagnose/index.js";
+import { CLUSTER_FAULTS, faultIn, LINK_FAULTS, ROUTE_FAULTS, RULES } from "#monitor/diagnose/index.js";
 import { readPage } from "../markdown.js";
 import { shippedFiles } from "../sources.js";
 import { wrap } from "./tagged-entries.js";

@@ -1,7 +1,7 @@
+import { CHECKS } from "#apply/prepare/index.js";
 import { quoted } from "#model/text/index.js";
-import { CHECKS } from "../../../src/apply/prepare/preflight/checks.js";
-import { isClusterEvaluated } from "../../../src/output/results/guarantee-text.js";
-import { caveatSchema } from "../../../src/plan/file/caveat-schema.js";
+import { isClusterEvaluated } from "#output/results/index.js";
+import { caveatSchema } from "#plan/file/index.js";
 import { listEntries, renderList, type TaggedEntry, wrap } from "./tagged-entries.js";
 
 /** The names of objections, the kinds of caveat and the pre-flight checks. */
