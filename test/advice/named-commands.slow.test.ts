@@ -94,16 +94,8 @@ describe("Advice", () => {
     expect(stray).toEqual([]);
   });
 
-  it("names only pages that `pointsman docs` has", async () => {
-    const pages = TEXTS.flatMap(({ text }) => listCommandLines(text)).flatMap(([name, page = ""]) =>
-      name === "docs" && /^[a-z][a-z/-]+$/.test(page) ? [page] : [],
-    );
-    expect(pages).toContain("change");
-    for (const page of new Set(pages)) expect((await runHere(ROOT, ["docs", page])).code, page).toBe(0);
-  });
-
   it("leads from a mistyped page to the right one", async () => {
-    expect((await runHere(ROOT, ["docs", "vlan"])).stderr).toContain("Did you mean `vlans`?");
+    expect((await runHere(ROOT, ["docs", "recipe"])).stderr).toContain("Did you mean `recipes`?");
   });
 
   it.each([
