@@ -1,4 +1,4 @@
-import { type Family, familyOf, IPV4, IPV6, type Ip } from "#model/ip/index.js";
+import { FAMILIES, type Family, familyOf, IPV4, IPV6, type Ip } from "#model/ip/index.js";
 import { type Address, DEFAULT_RULES, type Host, type HostOwners, type Ipv6Stack } from "./host.js";
 import type { Issue } from "./issue.js";
 import { memoized } from "./memoized.js";
@@ -43,6 +43,11 @@ export function familyOfHost(host: Pick<Host, "isIpv6View">): Family {
  */
 export function viewOf(host: Host, family: Family): Host {
   return family === IPV4 || host.isIpv6View ? host : buildView(host);
+}
+
+/** The view of each family. */
+export function viewsOf(host: Host): readonly Host[] {
+  return FAMILIES.map((family) => viewOf(host, family));
 }
 
 const buildView = memoized((host: Host): Host => {

@@ -113,6 +113,7 @@ export {
   operationIn,
   snapshotIn,
   viewOf,
+  viewsOf,
   withView,
   withWholeView,
 } from "./family-view.js";

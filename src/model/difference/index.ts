@@ -13,7 +13,14 @@ export { findDisturbedLinks, isLinkLeft } from "./disturbed-links.js";
 export { findWay, findWayBetween } from "./etcd-operations.js";
 export { isOtherType } from "./link-operations.js";
 export { moveBehind } from "./move-behind.js";
-export { findNicMoves, linksOfMoves, listLinksMovingBack, type NicMove, withRetreat } from "./nic-moves.js";
+export {
+  findNicMoves,
+  linksOfMoves,
+  listLinksMovingBack,
+  listNics,
+  type NicMove,
+  withRetreat,
+} from "./nic-moves.js";
 export { plannedIpv6 } from "./planned-ipv6.js";
 export { findOrderedDifference } from "./primary-order.js";
 export { rebindingOf } from "./rebinding.js";

@@ -107,7 +107,8 @@ function staysBeside(left: Address, heir: Address, first: Host): boolean {
   );
 }
 
-function listNics(host: Host, name: LinkName): readonly LinkName[] {
+/** The NICs below a link, or the link itself if it is one. */
+export function listNics(host: Host, name: LinkName): readonly LinkName[] {
   return walkStack(host, linkOf(host, name), () => true).flatMap(({ link }) =>
     isNic(link) ? link.name : [],
   );

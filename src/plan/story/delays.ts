@@ -1,5 +1,5 @@
-import { type Host, type Operation, viewOf } from "#model/index.js";
-import { FAMILIES, type Ip } from "#model/ip/index.js";
+import { type Host, type Operation, viewsOf } from "#model/index.js";
+import type { Ip } from "#model/ip/index.js";
 import { listLearnedHops, runsRoutingDaemon } from "#model/pools/index.js";
 import type { RunStep } from "#plan/file/index.js";
 import type { Interruption, PhaseEffects } from "./phase-effects.js";
@@ -68,11 +68,6 @@ function findAddressUses({ clusters, ends, phases }: SteppedPlan): AddressUses {
   }
   const nodes = new Set(clusters.flatMap(({ servers, agents }) => [...servers, ...agents]));
   return { nodes, moved, gateways, speakers: new Set(hosts.flatMap(listLearnedHops)) };
-}
-
-/** A host in each address family. */
-export function viewsOf(host: Host): readonly Host[] {
-  return FAMILIES.map((family) => viewOf(host, family));
 }
 
 function listOfStep({ change, fromStage, toStage }: RunStep, uses: AddressUses): readonly Kind[] {

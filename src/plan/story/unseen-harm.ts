@@ -1,9 +1,8 @@
-import { type Host, type HostId, viewOf } from "#model/index.js";
+import { type Host, type HostId, viewOf, viewsOf } from "#model/index.js";
 import { familyOf, type Ip } from "#model/ip/index.js";
 import { findNodes, nodeAddressesOf } from "#model/nodes/index.js";
 import { clustersOf, placeOf } from "#plan/file/index.js";
 import { compileHost, routeOutput } from "#simulate/dataplane/index.js";
-import { viewsOf } from "./delays.js";
 import type { SteppedPlan } from "./stepped-plan.js";
 
 /**

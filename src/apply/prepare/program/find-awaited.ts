@@ -12,9 +12,9 @@ import {
   networkOf,
   ownerOfLink,
   type Snapshot,
-  viewOf,
+  viewsOf,
 } from "#model/index.js";
-import { FAMILIES, formatPrefix, isLinkLocalIp } from "#model/ip/index.js";
+import { formatPrefix, isLinkLocalIp } from "#model/ip/index.js";
 import { buildDelayFinder, findEffects, listPhases } from "#plan/story/index.js";
 import { listPodNetworks } from "./cluster-batches.js";
 import type { ReadyPlan } from "./ready-plan.js";
@@ -61,15 +61,13 @@ export function withAwaited(program: RunProgram, ready: ReadyPlan): RunProgram {
  */
 export function withAwaitedTunnels(program: RunProgram, states: readonly Snapshot[]): RunProgram {
   const hosts = [...new Set(states.flatMap((state) => [...state.hosts.values()]))];
-  const behind = hosts
-    .flatMap((host) => FAMILIES.map((family) => viewOf(host, family)))
-    .flatMap(({ links, addresses, routes }) => {
-      const tunnels = new Set(links.flatMap((link) => (ownerOfLink(link) === "VPN" ? link.name : [])));
-      return [
-        ...addresses.flatMap((address) => (tunnels.has(address.link) ? networkOf(address) : [])),
-        ...routes.flatMap(({ link, destination }) => (link !== null && tunnels.has(link) ? destination : [])),
-      ];
-    });
+  const behind = hosts.flatMap(viewsOf).flatMap(({ links, addresses, routes }) => {
+    const tunnels = new Set(links.flatMap((link) => (ownerOfLink(link) === "VPN" ? link.name : [])));
+    return [
+      ...addresses.flatMap((address) => (tunnels.has(address.link) ? networkOf(address) : [])),
+      ...routes.flatMap(({ link, destination }) => (link !== null && tunnels.has(link) ? destination : [])),
+    ];
+  });
   const networks = [...new Set(behind.filter(({ address }) => !isLinkLocalIp(address)).map(formatPrefix))];
   if (networks.length === 0) return program;
   const tunnel: Awaited = { kind: "tunnel", hosts: [], networks };

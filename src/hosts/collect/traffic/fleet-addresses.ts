@@ -5,9 +5,9 @@ import {
   hasRole,
   isContainerNetworkLink,
   isTransientLink,
-  viewOf,
+  viewsOf,
 } from "#model/index.js";
-import { FAMILIES, familyOf, type Ip, networkPart, type Prefix } from "#model/ip/index.js";
+import { familyOf, type Ip, networkPart, type Prefix } from "#model/ip/index.js";
 
 /** Tells the fleet's own addresses from those of other machines. */
 export interface FleetAddresses {
@@ -31,10 +31,6 @@ export function indexAddresses(hosts: readonly Host[]): FleetAddresses {
 /** All addresses that a host holds, temporary ones included. */
 export function ownIps(host: Host): readonly Ip[] {
   return viewsOf(host).flatMap(({ addresses }) => addresses.map(({ ip }) => ip));
-}
-
-function viewsOf(host: Host): readonly Host[] {
-  return FAMILIES.map((family) => viewOf(host, family));
 }
 
 /** A hypervisor knows only the MAC address of a bridged guest. Any host's neighbour table may have the rest. */

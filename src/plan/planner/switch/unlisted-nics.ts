@@ -1,17 +1,16 @@
+import { listNics } from "#model/difference/index.js";
 import {
   findPlug,
   type Host,
   type HostId,
   indexSockets,
   type LinkName,
-  linkOf,
   networkOf,
   type SegmentId,
   type Snapshot,
   type Sockets,
 } from "#model/index.js";
 import { contains } from "#model/ip/index.js";
-import { isNic, walkStack } from "#model/stack/index.js";
 import { fewQuoted } from "#model/text/index.js";
 import { usersOf } from "./uplinks.js";
 
@@ -65,11 +64,5 @@ function handsOver(old: Host, from: LinkName, next: Host, to: LinkName): boolean
       address.link === from &&
       !next.addresses.some(({ link, ip }) => link === from && ip === address.ip) &&
       next.addresses.some(({ link, ip }) => link === to && contains(networkOf(address), ip)),
-  );
-}
-
-function listNics(host: Host, name: LinkName): readonly LinkName[] {
-  return walkStack(host, linkOf(host, name), () => true).flatMap(({ link }) =>
-    isNic(link) ? link.name : [],
   );
 }
