@@ -1,5 +1,10 @@
 import { SCAN_READINGS, STATE_READING, TRAFFIC_READING } from "#hosts/collect/index.js";
-import { HOLDERS_READING, type RootReading } from "#hosts/probe/index.js";
+import {
+  COMPONENTS_READING,
+  HOLDERS_READING,
+  KUBE_VIPS_READING,
+  type RootReading,
+} from "#hosts/probe/index.js";
 import { KNOWN_DISTRIBUTIONS } from "#model/index.js";
 import { STARTS_READING } from "./fit-time-limits.js";
 import { STORED_RULES_READING } from "./guarded/guarded-ports.js";
@@ -21,6 +26,8 @@ export const ROOT_READINGS: readonly RootReading[] = [
   TRAFFIC_READING,
   ...SCAN_READINGS,
   HOLDERS_READING,
+  COMPONENTS_READING,
+  KUBE_VIPS_READING,
   KUBERNETES_READING,
   HEARTBEATS_READING,
   SERVICES_READING,

@@ -1,7 +1,7 @@
 import { TOOL_PATH } from "#hosts/process/index.js";
 import type { HostId } from "#model/index.js";
 import type { KubeVipManifest } from "#model/probes/index.js";
-import { askHost } from "./ask-host.js";
+import { askAsRoot, type RootReading } from "./root-reading.js";
 import type { SessionOf } from "./session.js";
 
 /** The directories from which a kubelet, k3s or RKE2 starts pods without the API server's help. */
@@ -24,9 +24,12 @@ done 2>/dev/null
 exit 0
 `;
 
+/** Only root may read the manifests. */
+export const KUBE_VIPS_READING: RootReading = { name: "kube-vips", script: () => MANIFESTS_SCRIPT };
+
 /** The manifests that run kube-vip on a host; empty if it does not report them. */
 export async function askKubeVips(sessionOf: SessionOf, host: HostId): Promise<readonly KubeVipManifest[]> {
-  const answer = await askHost(sessionOf, host, { script: MANIFESTS_SCRIPT, words: [], timeoutMs: 10_000 });
+  const answer = await askAsRoot(sessionOf, host, KUBE_VIPS_READING, { timeoutMs: 10_000 });
   return (answer.ok ? answer.value.stdout.split("\n") : []).flatMap((line) => {
     const [file = "", link] = line.split("\t");
     return link === undefined ? [] : { host, file, link };
