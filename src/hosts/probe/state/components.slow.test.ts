@@ -60,6 +60,7 @@ function read(changes: Changes, tools = "") {
 const gone = (name: string): Changes => ({ [statOf(name)]: null });
 const NO_ETCD = { ...gone("etcd"), [`${KUBE}/manifests/etcd.yaml`]: null };
 const RULES = "nft() { echo table ip kube-proxy; }";
+const API_HANGS = "curl() { case $* in *:8443/*) printf 1; return 28; esac; }";
 const NO_DNS = `iptables() { echo '-m comment --comment "kube-system/kube-dns:dns has no endpoints"'; }`;
 
 // The script is for Linux hosts: it uses `stat -c`.
@@ -84,6 +85,8 @@ describe.runIf(process.platform === "linux")("the components of a host", () => {
     ["no runtime", "containerd stopped", gone("containerd")],
     ["SIGSTOP", "etcd suspended", { [statOf("etcd")]: "4 (etcd) T 0\n" }],
     ["a timeout", "kubelet hung", {}, "curl() { case $* in *:10248/*) printf 1; return 28; esac; }"],
+    ["a timeout", "kube-apiserver hung", {}, API_HANGS],
+    ["a port that is no number", "", { "proc/5/cmdline": "--secure-port=8443/x\0" }, API_HANGS],
     ["a firewall on the loopback", "", {}, "curl() { printf 0; return 28; }"],
     ["an etcd among the workloads", "etcd down", { ...gone("etcd"), "proc/99/stat": "99 (etcd) S 0\n" }],
     ["a deleted manifest", "etcd no-manifest", NO_ETCD],

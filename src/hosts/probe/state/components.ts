@@ -16,6 +16,7 @@ const PROXY_LINKS = POD_NETWORKS.flatMap(({ podNetwork }) => podNetwork?.proxyLi
  * - Some pod networks can replace kube-proxy.
  * - CoreDNS may run on any node, so it gets a line only if it has failed. kube-proxy's rules show that none of its pods is ready.
  * - The kubelet and kube-proxy watch the API, so each always has a TCP connection. Those to their own ports do not count.
+ * - Any user can give a process the API server's name and flags, so only a number may reach curl as its port.
  * - curl exits 28 on a timeout. A TLS port answers plain HTTP too, with an error.
  */
 export const COMPONENTS_SCRIPT = String.raw`
@@ -79,7 +80,7 @@ components() (
   exists $kube/pki/apiserver.crt $kube/manifests/kube-apiserver* || exit 0
   flags=$(if find_process kube-apiserver; then tr '\0' '\n' </proc/$pid/cmdline; else cat $kube/manifests/kube-apiserver*; fi)
   flag() { printf '%s\n' "$flags" | sed -n "s/^[- \"']*--$1=\([^ \"']*\).*/\1/p" | tail -n 1; }
-  port=$(flag secure-port)
+  port=$(flag secure-port); case $port in *[!0-9]*) port= ;; esac
   runs kube-apiserver "$port" || manifest kube-apiserver
   echo " port=$port endpointPort=$(sed -n 's/^ *server: .*:\([0-9][0-9]*\).*/\1/p' $kube/admin.conf)"
   runs kube-controller-manager 10257 || manifest kube-controller-manager; echo
