@@ -10,10 +10,6 @@ const OUTSIDE =
 const OWN_PATHS =
   "if this node has manifests, kubeconfigs or kubelet settings outside kubeadm's default paths, change the addresses in those yourself.";
 
-/** With downtime, the first servers to move have no quorum until the others follow. */
-const WITHOUT_QUORUM =
-  " It cannot reach the API until most servers have moved. If it says so, go on, and come back to it then.";
-
 /** The commands that `apply` would stage for a node of kubeadm. Each has its own block, so that a paste ends at a failure. */
 export function runByHand(
   page: RunbookPage,
@@ -22,12 +18,10 @@ export function runByHand(
   direction: "forward" | "rollback",
 ): readonly string[] {
   const list = direction === "forward" ? "forward" : "revert";
-  const mayLackQuorum = (name: string): boolean =>
-    page.plan.strategy !== "live" && ["kubeadm-move", "kubeadm-cluster"].includes(name);
   return task[list].flatMap((words) => [
     ...(words[0] === "kubeadm-move" ? [checkbox(`On \`${host}\`: ${OWN_PATHS}`)] : []),
     ...section(
-      `On \`${host}\`: ${explainCommand(words)}. This has no rollback timer.${mayLackQuorum(words[0]) ? WITHOUT_QUORUM : ""} Unless it prints \`done\`, fix what it names and repeat it:`,
+      `On \`${host}\`: ${explainCommand(words)}. This has no rollback timer. Unless it prints \`done\`, fix what it names and repeat it:`,
       [callHost(page, host, "by-hand", task.id, list, ...words)],
     ),
     ...(words[0] === "kubeadm-cluster" ? [checkbox(OUTSIDE)] : []),

@@ -138,11 +138,18 @@ describe("A runbook in which nodes move", () => {
     expect(back).toMatch(/revert kubeadm-move 10.20.0.1 10.10.0.1.*revert kubeadm-certify'/s);
     const order = there.match(/(?<=pointsman-host )(?:arm|confirm|by-hand)/g)?.join(" ");
     expect(order).not.toContain("arm by-hand");
-    expect(/until\s+most\s+servers\s+have\s+moved/.test(there)).toBe(strategy !== "live");
+    // etcd keeps its quorum only if each server is back before the next one moves.
+    expect(there).toMatch(
+      /restart what reads them\. This has no rollback timer\. Unless it prints `done`, fix.*forward kubeadm-move 10.10.0.1 .*`etcd 1 2`.*forward kubeadm-move 10.10.0.2 /s,
+    );
     expect(back).toMatch(/outside\s+kubeadm's\s+default\s+paths/);
     const namesIn = (half: string) => listByHand(half).map(({ host, id, name }) => `${host} ${id} ${name}`);
     expect(namesIn(back).sort()).toEqual(namesIn(there).sort());
     expect(back.match(/-p\d+-r\d+'/g)?.length).toBeGreaterThan(0);
+  });
+
+  it("never moves the servers of kubeadm without a quorum, because `full-stop` is refused", async () => {
+    await expect(write(withKubeadm(SUBNET), "full-stop")).rejects.toThrow(/etcd\s+must\s+run/);
   });
 
   it("has the same commands by hand as under the timer", async () => {
