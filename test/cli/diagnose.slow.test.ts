@@ -128,7 +128,8 @@ describe("pointsman diagnose, of a snapshot", () => {
     writeFleet();
     const words = ["diagnose", ...SOURCE, "--fix-out", "my fix.json"];
     expect((await runHere(folder, words)).stdout).toMatch(/ pointsman apply 'my fix.json'\n$/);
-    expect(statSync(join(folder, "my fix.json")).mode & 0o777).toBe(0o600);
+    for (const name of ["my fix.json", "my fix.change.yaml"])
+      expect(statSync(join(folder, name)).mode & 0o777, name).toBe(0o600);
     expect(await runHere(folder, ["prove", "my fix.json", "--fleet", "pointsman.yaml"])).toMatchObject({
       code: 0,
     });

@@ -105,7 +105,7 @@ async function planFix(
     return buildFixPlan(network, fixes, { ...names, version: readPackageVersion() });
   }
   const change = file.replace(/json$/, "change.yaml");
-  await writeOutputFile(change, [first.change]);
+  await writeOutputFile(change, [first.change], { isPrivate: true });
   const planned = planChange({ from, change, strategy: "live" });
   const plan = planned.ok ? planned.value.plan?.file : null;
   const operations = plan?.phases.flatMap(({ steps }) => steps.flatMap(simulatedIn)) ?? [];
