@@ -49,11 +49,15 @@ export class KubeadmSite extends Site {
   /** `init` copies config files that only root may read, which the narrow sudo rule does not allow. */
   override attempt(host: string, script: string): Promise<Run> {
     const run = () => super.attempt(host, script);
-    if (host !== "operator" || !/pointsman init\b/.test(script)) return run();
+    return host === "operator" && /pointsman init\b/.test(script) ? this.withFullSudo(run) : run();
+  }
+
+  /** Does work for which the manual says that the narrow sudo rule is not enough. */
+  withFullSudo<T>(work: () => Promise<T>): Promise<T> {
     const hosts = [...this.nodes, ...this.routers];
     return withFullSudo(
       hosts.map((each) => (text, input) => this.feed(each, text, input)),
-      run,
+      work,
     );
   }
 

@@ -4,7 +4,6 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { askLogs } from "#apply/prepare/index.js";
 import { DISTRIBUTIONS, hostId } from "#model/index.js";
 import type { Diagnosis } from "#monitor/diagnose/index.js";
-import { HAS_NARROW_RULE } from "../builders/lab-login.js";
 import { KubeadmSite } from "./cluster.js";
 import { consoleSessions } from "./console-sessions.js";
 
@@ -109,8 +108,7 @@ afterAll(async () => {
   await site.remove();
 }, 120_000);
 
-// Only root sees manifests and pods.
-describe.skipIf(HAS_NARROW_RULE)("on a real kubeadm cluster", { timeout: 600_000 }, () => {
+describe("on a real kubeadm cluster", { timeout: 600_000 }, () => {
   it("verify and diagnose find nothing while it is healthy", async () => {
     const { components } = JSON.parse(await site.sh(`pointsman verify ${REACH} --json`));
     expect(components).toHaveLength(3 * 7 + 3);

@@ -1,5 +1,4 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { HAS_NARROW_RULE } from "../builders/lab-login.js";
 import { KubeadmSite } from "./cluster.js";
 
 const site = new KubeadmSite({ name: "copy", servers: 1, proxyMode: "nftables", podRoutes: "daemon" });
@@ -11,8 +10,7 @@ beforeAll(async () => {
 
 afterAll(() => site.remove(), 120_000);
 
-// Only root sees the connections of a kubelet.
-describe.skipIf(HAS_NARROW_RULE)("A cluster with nftables, and a daemon that routes to pods", () => {
+describe("A cluster with nftables, and a daemon that routes to pods", () => {
   it("is as predicted, also after a reboot", async () => {
     await site.reboot("w1");
     await site.awaitHealthy();
@@ -31,8 +29,7 @@ describe.skipIf(HAS_NARROW_RULE)("A cluster with nftables, and a daemon that rou
   });
 });
 
-// A rehearsal logs in to no host.
-describe.skipIf(HAS_NARROW_RULE)("A copy of that cluster", () => {
+describe("A copy of that cluster", () => {
   // Only the operator's files are needed from here on.
   beforeAll(async () => {
     for (const node of site.nodes) await site.sh(`pointsman lab kill "$LAB" ${node}`);

@@ -18,6 +18,8 @@ const ALL = [
   "to-pod-port",
 ];
 
+const NO_POD_SENDS = "a run under the narrow sudo rule has no cells that pods send";
+
 /** The cells of workloads, from the journal of the proved run. */
 let cells: readonly Cell[] = [];
 
@@ -58,8 +60,7 @@ beforeAll(async () => {
 
 afterAll(() => site.remove(), 120_000);
 
-// Only root can send from pods, and ask the API server.
-describe.skipIf(HAS_NARROW_RULE)("On a real cluster, the gates", () => {
+describe("On a real cluster, the gates", () => {
   it("roll back a guarded change that only pods notice", async () => {
     site.write("rule", "PREROUTING -i cni0 -d 10.96.0.0/12 -j DROP\n");
     await plan({
@@ -68,7 +69,8 @@ describe.skipIf(HAS_NARROW_RULE)("On a real cluster, the gates", () => {
       activate: "xargs iptables -t raw -A </etc/rule",
       undo: "iptables -t raw -F PREROUTING",
     });
-    const report = await site.sh(`${APPLY}-guarded --gate-timeout 10 2>&1`, 4);
+    // Under the narrow sudo rule, gates send no probes from inside pods.
+    const report = await site.withFullSudo(() => site.sh(`${APPLY}-guarded --gate-timeout 10 2>&1`, 4));
     expect(report).toMatch(/Service\s+.?default\/web.?\s+from\s+a\s+pod/);
   });
 
@@ -97,7 +99,7 @@ describe.skipIf(HAS_NARROW_RULE)("On a real cluster, the gates", () => {
     expect(kindsThatAre("delivered", await measure())).toEqual(ALL);
   });
 
-  it.each([
+  it.for([
     ["to-pod-full", "-p icmp -d 10.244.0.0/16 -m length --length 1500"],
     ["to-pod-port", "-p tcp -d 10.244.0.0/16 --dport 9"],
     ["service", "-i cni0 -d 10.96.0.80"],
@@ -105,7 +107,8 @@ describe.skipIf(HAS_NARROW_RULE)("On a real cluster, the gates", () => {
     ["api", "-i cni0 -d 10.96.0.1"],
     ["node-port", "-p tcp --dport 30080"],
     ["load-balancer", "-d 10.10.0.200"],
-  ])("lose only %s if a node drops %s", async (kind, match) => {
+  ] as const)("lose only %s if a node drops %s", async ([kind, match], { skip }) => {
+    skip(HAS_NARROW_RULE && match.startsWith("-i cni0"), NO_POD_SENDS);
     expect(kindsThatAre("lost", await measureDropping(match))).toEqual([kind]);
   });
 
@@ -115,11 +118,15 @@ describe.skipIf(HAS_NARROW_RULE)("On a real cluster, the gates", () => {
     expect(readings.map(({ observed }) => observed)).toEqual(["delivered", "delivered"]);
   });
 
-  it("follow replaced pods and a new LoadBalancer address, and excuse new pods only if there are policies", async () => {
+  it("follow replaced pods and a new LoadBalancer address", async () => {
     await announce("10.10.0.201");
     await site.kubectl("delete pods -A -l 'k8s-app!=kube-proxy' --field-selector spec.nodeName=w1");
     await site.awaitHealthy(40);
     expect((await measure()).filter(({ observed }) => observed !== "delivered")).toEqual([]);
+  });
+
+  it("excuse those new pods only if there are policies", async ({ skip }) => {
+    skip(HAS_NARROW_RULE, NO_POD_SENDS);
     expect(kindsThatAre("lost", await measureDropping("-i cni0 -d 10.96.0.1"))).toEqual(["api"]);
     const policy = {
       apiVersion: "networking.k8s.io/v1",
