@@ -45,13 +45,18 @@ function sourceNamed(name: string): FileSource {
   return found;
 }
 
-/** How to read a host's file again that was scanned because another one names it. Undefined if its own path tells. */
+/**
+ * How to read a host's file again that was scanned because another one names it. Undefined if its own path tells. If several sources
+ * fit, one without keys is taken: it gives every address the key that the file's lines have, and so misses none that stays.
+ */
 export function sourceOfNamed({ place, lines }: ScannedPlace): FileSource | undefined {
   const fits = (each: FileSource | undefined): boolean =>
     each !== undefined &&
     lines.every(
       ({ kind, key = "" }) =>
-        kindOfKey(each, key) === kind && new RegExp(`^(${each.keys}|${each.impliedKey ?? ""})$`).test(key),
+        kindOfKey(each, key) === kind && new RegExp(`^(${each.impliedKey ?? `${each.keys}|`})$`).test(key),
     );
-  return fits(sourceOfPath(place)) ? undefined : FILE_NAMINGS.map(({ to }) => to).find(fits);
+  if (fits(sourceOfPath(place))) return undefined;
+  const fitting = FILE_NAMINGS.map(({ to }) => to).filter(fits);
+  return fitting.find(({ keys }) => keys === "") ?? fitting[0];
 }
