@@ -27,10 +27,22 @@ export function findWorkingState(folder: string): WorkingState {
   return { fleet: existsSync(fleet) ? fleet : null, snapshot: listSnapshots(folder)[0] ?? null };
 }
 
-/** The directories in a working directory's `snapshots/` that have hosts, the newest first. */
+/** The directories in a working directory's `snapshots/` that have hosts, the newest first. One that reached none of them is left out. */
 export function listSnapshots(folder: string): readonly NonNullable<WorkingState["snapshot"]>[] {
   const snapshots = snapshotsOf(join(folder, SNAPSHOTS_FOLDER)).sort((a, b) => b.timeMs - a.timeMs);
-  return snapshots.filter(({ directory }) => existsSync(join(directory, "hosts")));
+  return snapshots.filter(
+    ({ directory }) => existsSync(join(directory, "hosts")) && !reachedNoHost(directory),
+  );
+}
+
+function reachedNoHost(snapshot: string): boolean {
+  const hosts = entriesOf(join(snapshot, "hosts"));
+  return hosts.length > 0 && hosts.every((host) => isDownIn(snapshot, host));
+}
+
+/** Whether a host did not answer when a snapshot was taken. */
+export function isDownIn(snapshot: string, host: string): boolean {
+  return existsSync(join(snapshot, "hosts", host, "not-reached.txt"));
 }
 
 function snapshotsOf(path: string): { readonly directory: string; readonly timeMs: number }[] {

@@ -1,5 +1,3 @@
-import { existsSync } from "node:fs";
-import { join } from "node:path";
 import { originalTree, withSecretsOf } from "#formats/secrets/index.js";
 import {
   attempt,
@@ -14,6 +12,7 @@ import {
 } from "#model/index.js";
 import { deriveSnapshot, type Network, networkOf, type OpenedChange } from "#simulate/boot/index.js";
 import { type HeldFile, maskedText, readAppliedFiles } from "./applied-files.js";
+import { isDownIn } from "./find-working-state.js";
 import { buildFileReader } from "./read-nixos-file.js";
 import { openTree } from "./tree-reference.js";
 
@@ -28,11 +27,6 @@ export function listHeldFiles(snapshot: string, fleet: Fleet): readonly HeldFile
     if (!isOld) return true;
     return isDownIn(snapshot, host) ? run === undefined : run !== undefined;
   });
-}
-
-/** Whether a host did not answer when a snapshot was taken. */
-export function isDownIn(snapshot: string, host: string): boolean {
-  return existsSync(join(snapshot, "hosts", host, "not-reached.txt"));
 }
 
 /** A config directory that stands for what the hosts have, and the snapshot that knows better. */

@@ -23,11 +23,17 @@ export { changeLive, isIdle } from "./change-live.js";
 export { type ComparedFile, compareHeldFiles, listFoundFiles, SHARED_FINDINGS } from "./compare-files.js";
 export { COPIED_FILE, copiedSchema } from "./copied-files.js";
 export { type FoundSource, findSource, type SourceSearch } from "./find-source.js";
-export { FLEET_FILE, findWorkingState, listSnapshots, newSnapshotFolder } from "./find-working-state.js";
+export {
+  FLEET_FILE,
+  findWorkingState,
+  isDownIn,
+  listSnapshots,
+  newSnapshotFolder,
+} from "./find-working-state.js";
 export { type FolderTreeOptions, MAX_SNAPSHOT_BYTES, openFolderTree, readNamedFile } from "./folder-tree.js";
 export { askGit } from "./git-command.js";
 export { readGuardedTexts } from "./guarded-texts.js";
-export { isDownIn, listHeldFiles } from "./held-files.js";
+export { listHeldFiles } from "./held-files.js";
 export { holdHosts } from "./hold-hosts.js";
 export { leaveOut } from "./leave-out.js";
 export { findChangeOfPlan, listConfigFiles, listSnapshotFiles, listSourceFiles } from "./list-inputs.js";

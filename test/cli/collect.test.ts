@@ -31,6 +31,12 @@ describe("pointsman collect", () => {
     expect((await runHere(folder, ["matrix", "--snapshot", "state"])).code).toBe(0);
   });
 
+  it("leaves later commands as they were if it reaches no host", async () => {
+    const before = await runHere(folder, ["matrix"]);
+    expect((await runHere(folder, ["collect"])).stdout).toContain("No host was reached");
+    expect(await runHere(folder, ["matrix"])).toEqual(before);
+  });
+
   it("stores a measurement with the state, and reports the result", async () => {
     const run = await runHere(folder, [
       "collect",

@@ -15,7 +15,9 @@ export function renderCollectText(view: CollectResult, folder: string, style: Te
     ...devices.map((name) => `${style.bold(padRight(name, width))}  skipped: a device without a login`),
   ];
   const unknown = view.issues.filter(({ severity }) => severity === "unmodelled").length;
+  const isEmpty = view.hosts.length > 0 && view.hosts.every(({ outcome }) => outcome === "not-reached");
   const notes = [
+    ...(isEmpty ? ["No host was reached, so other commands use this snapshot only if you name it."] : []),
     ...(unknown === 0
       ? []
       : [`${plural(unknown, "setting")} not understood. See \`pointsman check --snapshot ${folder}\`.`]),

@@ -76,7 +76,8 @@ function runWith(
   if (!file.ok) throw new Error(file.error.message);
   const hosts = all.filter(({ id }) => !silent.includes(id));
   const reasons = all.flatMap(({ id, ssh }) => (silent.includes(id) ? [{ name: ssh ?? id, ...why }] : []));
-  const found = { fleet: { hosts, devices, operator: null }, states: new Map(), silent: reasons };
+  const states = new Map(hosts.map(({ id }) => [id, new Map([["addr.json", "[]"]])]));
+  const found = { fleet: { hosts, devices, operator: null }, states, silent: reasons };
   runs += 1;
   const result = write({ folder, now: new Date(runs * 1000), remove }, file.value, found);
   if (!result.ok) throw new Error(result.error.message);
