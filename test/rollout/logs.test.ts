@@ -26,6 +26,7 @@ describe("Service log output at the end of a run", () => {
     [{ kind: "healthy" }, "logs-healthy: nothing"],
     [{ kind: "unhealthy", what: ["a word", "another"] }, "logs-unhealthy: a word; another"],
     [{ kind: "not-measured", why: "one host is silent" }, "logs-not-measured: one host is silent"],
+    [{ kind: "not-measured", why: "no journal", isHopeless: true }, "logs-not-measured: no journal"],
   ])("is watched for the policy's time and noted, and stops nothing: %j", async (logs, noted) => {
     expect(await watch(logs)).toEqual([noted, true]);
   });
@@ -42,13 +43,6 @@ describe("Service log output at the end of a run", () => {
       { what: "log-watch", detail: "stopped by the operator after 6 of 120 s" },
       { what: "logs-healthy" },
       { what: "final-matrix" },
-    ]);
-  });
-
-  it("is not waited for if it can never be read", async () => {
-    expect(await watch({ kind: "not-measured", why: "no journal", isHopeless: true })).toEqual([
-      "logs-not-measured: no journal",
-      false,
     ]);
   });
 });

@@ -86,13 +86,13 @@ scenes(
   {
     "counts towards the lag": [
       { health: [LAGGING] },
-      { story: "health, logs, logs, logs-healthy, health", notes: ["nothing"], seconds: 106 },
+      { story: "health, logs, logs-healthy, health", notes: ["nothing"], seconds: 106 },
     ],
-    "only notes errors": [{ logs: [WELL, ILL] }, { notes: ["ill"] }],
+    "only notes errors": [{ logs: [ILL] }, { notes: ["ill"] }],
     "waits for logs that may become readable": [{ logs: [BLIND] }, { notes: ["blind"], seconds: 106 }],
-    "does not wait for others": [
-      { logs: [{ ...BLIND, isHopeless: true }, WELL] },
-      { notes: ["blind"], seconds: 100 },
+    "also waits where there are none": [
+      { logs: [{ ...BLIND, isHopeless: true }] },
+      { notes: ["blind"], seconds: 106 },
     ],
     "ends without a note at an abort": [{ wish: "abort" }, { notes: [], seconds: 100 }],
     "is cut short by a stop request": [

@@ -93,24 +93,31 @@ function isHopeless(logs: HealthReading): boolean {
 }
 
 /**
- * Reads the service logs, at the end of the time that the policy sets. Without such a time, it waits only while they keep complaining. Log
- * messages prove nothing: they are noted, and the cluster and the matrix are measured afterwards.
+ * Reads the service logs, at the end of the time that the policy sets. That time also lets late harm show, so it passes even if no log can
+ * be read. Without one, it waits only while they keep complaining. Log messages prove nothing: they are noted, and the cluster and the
+ * matrix are measured afterwards.
  *
  * @param startedMs when that time began.
  * @returns whether it has waited.
  */
 async function watchLogs(run: RunContext, startedMs: number): Promise<boolean> {
   const { logWatchSeconds, readsLogs } = run.program.policy;
-  if (logWatchSeconds === 0 && readsLogs !== true) return false;
+  if (logWatchSeconds > 0) {
+    const logs = await waitForLogs(run, startedMs);
+    if (logs !== null) await noteLogs(run, logs);
+    return true;
+  }
+  if (readsLogs !== true) return false;
   const first = await run.ports.health("logs");
-  const waits = logWatchSeconds > 0 ? !isHopeless(first) : first.kind === "unhealthy";
-  const wait = () => (logWatchSeconds > 0 ? waitForLogs(run, startedMs) : awaitQuiet(run, first, startedMs));
-  const logs = waits ? await wait() : first;
-  if (logs === null) return true;
+  const waits = first.kind === "unhealthy";
+  await noteLogs(run, waits ? await awaitQuiet(run, first, startedMs) : first);
+  return waits;
+}
+
+async function noteLogs(run: RunContext, logs: HealthReading): Promise<void> {
   const detail =
     logs.kind === "healthy" ? "nothing" : logs.kind === "unhealthy" ? logs.what.join("; ") : logs.why;
   await note(run, `logs-${logs.kind}`, detail);
-  return waits;
 }
 
 /** A stop request ends a wait for the logs, as no gate remains to stop after. */
