@@ -184,6 +184,9 @@ kept() {
       if [ -e "$ETCD_SNAPSHOTS/$name.db" ]; then say "snapshot $ETCD_SNAPSHOTS/$name.db"; fi
     done
   done
+  for name in $(names "$S/staged" by-hand.); do # its `revert` leaves only `finished`
+    if names "$S/staged/by-hand.$name" '' | grep -qvx finished; then say "rollback ${name%%.*}"; fi
+  done
   for name in $(names "$S/edits" ''); do say "edit $S/edits/$name"; done
 }
 # The files that keep a NixOS host on its new network until it reboots are part of that network, and stay.

@@ -400,6 +400,15 @@ describe("A move by hand", () => {
     expect(readAll(manual)).toEqual(old);
   });
 
+  it("has a rollback that `uninstall` would destroy, until it is undone", () => {
+    const host = openNode({ [API]: text });
+    const listed = [THERE, BACK].map((words) => [host.run(words), host.run("kept").trim()]);
+    expect(listed).toEqual([
+      [DONE, "0 rollback r"],
+      [DONE, "0"],
+    ]);
+  });
+
   it("does not call work undone that it never did", () => {
     const host = openNode({ [KUBECONFIG]: "server: https://10.1.0.1:6443\n" });
     expect(host.run(BACK)).toMatch(/^4 why `kubeadm-move` never finished here/);
