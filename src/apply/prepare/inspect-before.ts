@@ -42,6 +42,7 @@ export interface InspectionRequest
     | "ofFirewalls"
     | "newAddresses"
     | "sleep"
+    | "tell"
   > {
   readonly ready: Pick<ReadyPlan, "changes" | "states" | "plan" | "peers">;
   /** The hosts as they are. */

@@ -97,6 +97,7 @@ async function inspection(
       live: fits.value.snapshot,
       now: clock.now,
       sleep: clock.sleep,
+      tell: request.tell,
     },
     hosts,
   );

@@ -55,6 +55,8 @@ export interface PreflightContext {
   readonly nowMs: () => number;
   /** Missing: nothing is waited for. */
   readonly sleep?: (ms: number) => Promise<void>;
+  /** Tells the operator what is waited for. */
+  readonly tell?: ((what: string) => void) | undefined;
   /** Names of checks that the operator does not want. */
   readonly skipped: readonly string[];
   /** Names of findings that the operator accepts. Missing: none. */

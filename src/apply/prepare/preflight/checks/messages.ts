@@ -140,6 +140,8 @@ export const say = {
   noAddress: "No cluster has a virtual address.",
   holders: (address: string, found: string): string =>
     `Exactly one host must answer for the virtual address \`${address}\`, but ${found}.`,
+  awaitsFailover: (address: string, seconds: number): string =>
+    `Waiting (up to ${seconds} s) for exactly one host to answer for \`${address}\`. A failover may be under way.`,
   holdersHint:
     "Check which hosts have the address (`ip addr`) and which reply (`arping -b`). Keep it on one host.",
   addressUnknown: (address: string, why: string): string =>

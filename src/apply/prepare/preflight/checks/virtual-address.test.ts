@@ -60,6 +60,7 @@ it.each<[string, (second: number) => readonly [a: string, b: string], object, nu
   ],
 ])("The holders are counted without arping: %s", async (_, wordsAt, expected, seconds) => {
   let ms = 0;
+  const told: string[] = [];
   const found = await runCheck(virtualAddress, [], {
     clusters: [fleetCluster(["a"], ["b"], { vip: ip("10.0.0.9") })],
     sessionOf: sessionsAnswering((host) => `10.0.0.9 ${wordsAt(ms / 1000)[host === "a" ? 0 : 1]}`),
@@ -67,6 +68,8 @@ it.each<[string, (second: number) => readonly [a: string, b: string], object, nu
     sleep: async (more) => {
       ms += more;
     },
+    tell: (what) => void told.push(what),
   });
   expect([found, ms / 1000]).toEqual([[expected], seconds]);
+  expect(told).toEqual(seconds === 0 ? [] : [say.awaitsFailover("10.0.0.9", 20)]);
 });

@@ -72,6 +72,7 @@ async function inspect(context: PreflightContext, cluster: Cluster, vip: Ip): Pr
     const isLast = waitedMs >= FAILOVER_MS || nowMs() >= untilMs;
     const finding = evaluateHolders(address, await askAddresses(sessionOf, questions));
     if (finding.outcome !== "failed" || isLast || sleep === undefined) return finding;
+    if (waitedMs === 0) context.tell?.(say.awaitsFailover(address, FAILOVER_MS / 1000));
     await sleep(PAUSE_MS);
   }
 }
