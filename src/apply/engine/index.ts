@@ -99,7 +99,7 @@ export type {
   NodeAddresses,
   NodeRestart,
 } from "./terms/cluster-batch.js";
-export { FELIX_RESTART_SECONDS, internalIps, isMove, listAdmitting, onlyAt } from "./terms/cluster-batch.js";
+export { internalIps, isMove, listAdmitting, onlyAt } from "./terms/cluster-batch.js";
 export type { HostRecord, HostStatus, RecordState } from "./terms/host-record.js";
 export type { HostReply } from "./terms/host-reply.js";
 export { describeLostLogins, type LoginErrors } from "./terms/lost-logins.js";

@@ -3,6 +3,11 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { renderSnapshot } from "#formats/iproute2/index.js";
 import { renderScan } from "#formats/pins/index.js";
+import { need } from "#model/index.js";
+import { viewPlan } from "#output/results/index.js";
+import { replayPlan } from "#plan/file/index.js";
+import { estimateRun, findStages } from "#plan/story/index.js";
+import { loadPlan } from "#workspace/index.js";
 import { saved, withRules } from "../../../test/builders/firewall-builder.js";
 import type { HostSketch } from "../../../test/builders/fleet-builder.js";
 import { findForeignAdvice } from "../../../test/builders/foreign-advice.js";
@@ -211,6 +216,17 @@ describe("A renumbering under Calico's IPIP", () => {
     const runbook = await run(folder, "show plan.json --runbook");
     const [open, close] = ["kubelet admit 10.0.0.0/24 10.5.0.0/24", "kubelet admit"];
     expect(runbook.text.match(/kubelet admit(?: 10[\d./]+)*/g)).toEqual([open, close, open, close]);
+  });
+
+  it("counts both restarts of Felix in its time, unlike one under VXLAN", async () => {
+    const estimate = async (manifest: string): Promise<number> => {
+      const folder = write(manifest, RENUMBERED);
+      await run(folder, `${PLAN} -o plan.json`);
+      const read = need(loadPlan(join(folder, "plan.json")));
+      const plan = viewPlan(read.plan, replayPlan(read));
+      return estimateRun(plan, findStages(plan)).checkSeconds;
+    };
+    expect((await estimate(IPIP)) - (await estimate(VXLAN))).toBeCloseTo(30);
   });
 
   /** Nodes with Felix's filter, which has today's addresses. */

@@ -43,5 +43,10 @@ export {
   setupOf,
   usedPartOf,
 } from "./pod-network-modes.js";
-export { findMovedSubnets, findTunnelSources, skipsTunnel } from "./pod-network-moves.js";
+export {
+  FELIX_RESTART_SECONDS,
+  findMovedSubnets,
+  findTunnelSources,
+  skipsTunnel,
+} from "./pod-network-moves.js";
 export { findSshPorts, type SshPorts, sshTarget } from "./ssh-ports.js";

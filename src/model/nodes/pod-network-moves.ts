@@ -28,6 +28,9 @@ export function findTunnelSources(nodes: readonly NodeEnds[]): readonly string[]
   return isChecked && nodes.length > 1 ? findMovedSubnets(nodes) : [];
 }
 
+/** Felix restarts for new sources, and keeps its rules meanwhile; Calico, felix/daemon/daemon.go, handledConfigChanges. */
+export const FELIX_RESTART_SECONDS = 15;
+
 /** Whether a node's pod network leaves its tunnel out on the way from one address of the node to that of another. */
 export function skipsTunnel(host: Host, own: Ip | null, peer: Ip): boolean {
   const address = addressOn(host, own);

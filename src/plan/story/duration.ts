@@ -1,4 +1,6 @@
-import { groupBy } from "#model/index.js";
+import { groupBy, hostId } from "#model/index.js";
+import { FELIX_RESTART_SECONDS, findTunnelSources } from "#model/nodes/index.js";
+import { isOfNode } from "#plan/steps/index.js";
 import { buildDelayFinder } from "./delays.js";
 import type { PhaseEffects } from "./phase-effects.js";
 import type { Restart } from "./restarts.js";
@@ -88,6 +90,23 @@ function handOverSecondsOf({ gaps = [], phases }: SteppedPlan, number: number): 
   return handsOver && number <= phases.length ? USUAL.handOver : 0;
 }
 
+/** Calico restarts when it is given the subnets of moving nodes before the first phase, and again when they are taken out at the end. */
+function felixSecondsOf({ strategy, clusters, ends, phases }: SteppedPlan): number {
+  if (strategy === "full-stop") return 0;
+  const changes = new Map(phases.flatMap(({ steps }) => steps).map(({ change }) => [change.host, change]));
+  const admitting = clusters.filter(({ servers, agents }) => {
+    const ids = [...servers, ...agents].map(hostId);
+    const nodes = ids.flatMap((id) => {
+      const old = ends?.before.hosts.get(id);
+      return old === undefined ? [] : [[old, changes.get(id)?.stages.at(-1) ?? old] as const];
+    });
+    return (
+      ids.some((id) => changes.get(id)?.operations.some(isOfNode)) && findTunnelSources(nodes).length > 0
+    );
+  });
+  return admitting.length * 2 * FELIX_RESTART_SECONDS;
+}
+
 /** About how long all of `apply` takes with its default options, and how much of that is spent on checks before and after the stages. */
 export function estimateRun(
   plan: SteppedPlan,
@@ -97,7 +116,8 @@ export function estimateRun(
     USUAL.start +
     USUAL.end +
     (USUAL.startPerHost + USUAL.endPerHost) * countHosts(plan) +
-    clusterSecondsOf(plan);
+    clusterSecondsOf(plan) +
+    felixSecondsOf(plan);
   return { seconds: stages.reduce((sum, { seconds }) => sum + seconds, checkSeconds), checkSeconds };
 }
 

@@ -1,8 +1,9 @@
+import { FELIX_RESTART_SECONDS } from "#model/nodes/index.js";
 import { askCluster } from "../kubernetes/ask-cluster.js";
 import { note, type RunContext } from "../rounds/context.js";
 import { keepTrying, type RetryWay } from "../rounds/keep-trying.js";
 import { waitUntil } from "../rounds/wait-until.js";
-import { FELIX_RESTART_SECONDS, listAdmitting } from "../terms/cluster-batch.js";
+import { listAdmitting } from "../terms/cluster-batch.js";
 import { say } from "./messages.js";
 
 const STATES = ["sources-admitting", "sources-admitted", "sources-restored"];

@@ -87,6 +87,3 @@ export function listAdmitting(
     .filter(({ tunnelSources }) => tunnelSources !== undefined);
   return distinctBy(all, ({ servers }) => `${servers[0]?.host}`);
 }
-
-/** Felix restarts for a new setting, and keeps its rules meanwhile; Calico, felix/daemon/daemon.go, handledConfigChanges. */
-export const FELIX_RESTART_SECONDS = 15;

@@ -1,7 +1,6 @@
 import {
   type BatchSide,
   type ClusterBatch,
-  FELIX_RESTART_SECONDS,
   internalIps,
   isMove,
   listAdmitting,
@@ -10,6 +9,7 @@ import {
   type RunbookPhase,
 } from "#apply/engine/index.js";
 import { DISTRIBUTIONS, factsOfService } from "#model/index.js";
+import { FELIX_RESTART_SECONDS } from "#model/nodes/index.js";
 import { quoted } from "#model/text/index.js";
 import { findRecreatedPods } from "#plan/story/index.js";
 import { callHost, hostsWithProgram, renderCall } from "./host-program.js";
