@@ -5,7 +5,7 @@ import type { OpenedChange } from "#simulate/boot/index.js";
 export function refuseMissedNodes({ missedNodes }: OpenedChange): readonly RefusedOutcome[] {
   return missedNodes.map(({ name, cluster, group }) => ({
     ...refused(
-      `The change for \`${group}\` would miss \`${name}\`, which is a node of \`${cluster}\` but not listed as one in the fleet file. Run \`pointsman init\` to add it, and plan again.`,
+      `The change for \`${group}\` would miss \`${name}\`, which is a node of \`${cluster}\` but not listed as one in the fleet file. Run \`pointsman init HOST\` with its SSH destination to add it, and plan again.`,
     ),
     subjects: [name],
   }));

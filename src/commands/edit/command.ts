@@ -87,7 +87,7 @@ async function runEdit(options: EditOptions, context: CommandContext): Promise<v
   if (options.write === true) context.note(describeWritten(result, change));
   for (const { name, cluster, group } of result.details.missedNodes)
     context.note(
-      `Warning: The edits for \`${group}\` miss \`${name}\`, which is a node of \`${cluster}\` but not listed as one in the fleet file. Run \`pointsman init\` to add it, and edit again.\n`,
+      `Warning: The edits for \`${group}\` miss \`${name}\`, which is a node of \`${cluster}\` but not listed as one in the fleet file. Run \`pointsman init HOST\` with its SSH destination to add it, and edit again.\n`,
     );
   if (!isRefused) return;
   if (output !== undefined)

@@ -167,13 +167,16 @@ function findSeeds(
 
 /** Builds the files and messages for a search result. */
 export function write(
-  request: Pick<InitRequest, "folder" | "now" | "remove"> & Partial<Pick<InitRequest, "hosts">>,
+  request: Pick<InitRequest, "folder" | "now" | "remove"> & Partial<Pick<InitRequest, "hosts" | "names">>,
   file: FleetFile,
   all: SearchResult,
 ): Result<InitResult, Failure> {
   const { folder } = request;
   const last = findKnownFindings(folder);
-  const updated = updateFleet({ folder, file, found: all, last, remove: request.remove ?? [] });
+  const named = (request.hosts ?? []).flatMap((name) => parseDestination(name)?.ssh ?? []);
+  // An inventory may still list a host that the operator has removed.
+  const typed = named.filter((ssh) => request.names?.has(ssh) !== true);
+  const updated = updateFleet({ folder, file, found: all, last, remove: request.remove ?? [], typed });
   if (!updated.ok) return updated;
   const { found, fleet, text, described, example, states, combined } = updated.value;
   const copies = updateCopies(folder, updated.value, last?.digests ?? {});
@@ -210,7 +213,6 @@ export function write(
     isFirst: last === null,
     snapshot,
   });
-  const named = (request.hosts ?? []).map((name) => parseDestination(name)?.ssh);
   const isWhole = silent.every(({ name }) => updated.value.down.includes(name) && !named.includes(name));
   const silences = silent.map(({ why }) => why);
   const privateFiles = listPrivateCopies(found.fleet.hosts.map(({ id, survey }) => [id, survey]));

@@ -12,6 +12,7 @@ import {
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { parse } from "yaml";
 import { type FoundDevice, type FoundHost, parseSurvey, realMacs } from "#hosts/discover/index.js";
 import { hostId, type NoSession, sha256Of } from "#model/index.js";
 import { readAppliedFiles, renderAppliedFiles, SHARED_FINDINGS } from "#workspace/index.js";
@@ -66,11 +67,12 @@ interface Circumstances {
   readonly why?: NoSession;
   readonly devices?: readonly FoundDevice[];
   readonly remove?: readonly string[];
+  readonly named?: readonly string[];
 }
 
 function runWith(
   all: readonly FoundHost[],
-  { silent = [], why = { why: "" }, devices = [], remove = [] }: Circumstances,
+  { silent = [], why = { why: "" }, devices = [], remove = [], named = [] }: Circumstances,
 ): InitResult {
   const file = openFile(folder);
   if (!file.ok) throw new Error(file.error.message);
@@ -79,7 +81,7 @@ function runWith(
   const states = new Map(hosts.map(({ id }) => [id, new Map([["addr.json", "[]"]])]));
   const found = { fleet: { hosts, devices, operator: null }, states, silent: reasons };
   runs += 1;
-  const result = write({ folder, now: new Date(runs * 1000), remove }, file.value, found);
+  const result = write({ folder, now: new Date(runs * 1000), remove, hosts: named }, file.value, found);
   if (!result.ok) throw new Error(result.error.message);
   for (const [path, text] of result.value.files) {
     mkdirSync(dirname(join(folder, path)), { recursive: true });
@@ -124,6 +126,21 @@ describe("A host that no longer accepts a login", () => {
     expect(summary).toContain(`~ hosts/s1${NETPLAN}\n`);
     expect(summary).toContain("~ hosts.s1.ssh: root@s1 -> ops@s1");
     expect(summary).toContain("- s1: 10.0.0.10/24 on eth0");
+  });
+});
+
+describe("A removed host that still answers", () => {
+  it.each(["a1", "s2"])("stays out until it is named, and then has its place again: %s", (name) => {
+    const hosts = hostsIn("10.0.0");
+    const read = () => parse(fleetFile());
+    run(hosts);
+    const whole = read();
+    runWith(hosts, { remove: [name] });
+    runWith(hosts, { named: ["root@s1"] });
+    expect(Object.keys(read().hosts)).not.toContain(name);
+    const { files } = runWith(hosts, { named: [`root@${name}`] });
+    expect(read()).toEqual(whole);
+    expect(files.has(`hosts/${name}${NETPLAN}`)).toBe(true);
   });
 });
 

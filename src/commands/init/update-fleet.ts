@@ -5,6 +5,7 @@ import {
   describeState,
   type FleetChange,
   type FoundFleet,
+  forgetHosts,
   type KnownFleet,
   keepAbsent,
   type OpenFleetFile,
@@ -37,6 +38,8 @@ interface UpdateRequest {
   readonly found: SearchResult;
   readonly last: InitFindings | null;
   readonly remove: readonly string[];
+  /** The SSH destinations that the operator has typed. Their hosts are added even if they were removed before. */
+  readonly typed: readonly string[];
 }
 
 /** The fleet file after a search. */
@@ -69,9 +72,10 @@ export interface UpdatedFleet {
 
 /** Removes the hosts that are gone, then merges the findings into what is left. Fails rather than make the file invalid. */
 export function updateFleet(request: UpdateRequest): Result<UpdatedFleet, Failure> {
-  const { folder, last, remove: asked } = request;
+  const { folder, remove: asked } = request;
   const path = join(folder, FLEET_FILE);
   const old = withNewNames(request.file, request.found.renamed ?? new Map());
+  const { last, lastOfSearch } = forgetTyped(request, old.known);
   const removed = removeHosts({
     text: old.text ?? "",
     known: old.known,
@@ -99,7 +103,7 @@ export function updateFleet(request: UpdateRequest): Result<UpdatedFleet, Failur
   };
   const search = found.own?.search ?? null;
   const whole = search === null ? described : withMeasured(search, { fleet: described, states });
-  const { text, changes } = file.update(whole, search?.last ?? last?.fleet ?? null);
+  const { text, changes } = file.update(whole, lastOfSearch ?? last?.fleet ?? null);
   const problems = problemsOf(text);
   if (isSpoilt(old.text, text))
     return err(asked.length > 0 ? say.stillNamed(path, problems) : say.wouldSpoil(path, problems));
@@ -126,6 +130,18 @@ export function updateFleet(request: UpdateRequest): Result<UpdatedFleet, Failur
       problems,
     },
   });
+}
+
+/** The earlier findings, from hosts and from files, without the hosts that the operator has typed and that the file lacks. */
+function forgetTyped({ found, typed, last }: UpdateRequest, known: KnownFleet) {
+  const ids = found.fleet.hosts
+    .filter(({ id, ssh }) => typed.includes(ssh ?? id) && known.hosts.every(({ name }) => name !== id))
+    .map(({ id }) => id);
+  const ofSearch = found.own?.search?.last;
+  return {
+    last: last && { ...last, fleet: forgetHosts(last.fleet, ids) },
+    lastOfSearch: ofSearch && forgetHosts(ofSearch, ids),
+  };
 }
 
 /** Replaces names everywhere, as the operator would. The merge then knows these hosts by their MAC addresses. */

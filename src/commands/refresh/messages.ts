@@ -18,6 +18,6 @@ export const say = {
     hint: "Run `pointsman init` to add them, then run the same command again.",
   })),
   newNodes: (names: readonly string[]): string =>
-    `Warning: The cluster has nodes that the fleet file lacks: ${fewQuoted(names)}. To add them, run \`pointsman init\`.\n`,
+    `Warning: The cluster has nodes that the fleet file lacks: ${fewQuoted(names)}. To add one, run \`pointsman init HOST\` with its SSH destination.\n`,
   saved: (directory: string): string => `Saved the hosts' state as \`${directory}\`.\n`,
 } as const;

@@ -33,7 +33,7 @@ export {
   zonedGateways,
 } from "./find-neighbours.js";
 export type { DescribedFleet, TreeMap } from "./fleet-file/described.js";
-export { keepAbsent } from "./fleet-file/keep-absent.js";
+export { forgetHosts, keepAbsent } from "./fleet-file/keep-absent.js";
 export { type KnownFleet, readKnownFleet } from "./fleet-file/known-fleet.js";
 export type { FleetChange } from "./fleet-file/merge-fleet-file.js";
 export { hasOwnSettings, removeHost } from "./fleet-file/remove-hosts.js";

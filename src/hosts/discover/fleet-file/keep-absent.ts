@@ -1,4 +1,13 @@
-import { type DescribedFleet, isTreeList, isTreeMap, mapOf, type Tree, type TreeMap } from "./described.js";
+import {
+  compact,
+  type DescribedFleet,
+  isTreeList,
+  isTreeMap,
+  mapOf,
+  type Tree,
+  type TreeMap,
+  unlessEmpty,
+} from "./described.js";
 import { followNames } from "./follow-names.js";
 import type { KnownFleet } from "./known-fleet.js";
 
@@ -48,6 +57,27 @@ export function keepAbsent(
     top === "hosts" ? absent.includes(name) : top === "clusters" && name in clusters;
   const comments = [...now.comments.filter((one) => !isKept(one)), ...last.comments.filter(isKept)];
   return { described: { tree, comments }, absent };
+}
+
+/** Earlier findings without these hosts, so that a merge takes them for new, and not for deleted by the operator. */
+export function forgetHosts(last: DescribedFleet, names: readonly string[]): DescribedFleet {
+  const prune = (tree: Tree): Tree | undefined => {
+    if (isTreeList(tree)) {
+      const items = tree.filter((item) => !names.includes(hostOf(item)));
+      return items.length === 0 && tree.length > 0 ? undefined : items;
+    }
+    if (!isTreeMap(tree)) return tree;
+    return unlessEmpty(
+      compact(Object.fromEntries(Object.entries(tree).map(([key, one]) => [key, prune(one)]))),
+    );
+  };
+  if (names.length === 0) return last;
+  const { segments = {}, clusters = {}, ...rest } = last.tree;
+  const hosts = Object.entries(mapOf(rest["hosts"])).filter(([name]) => !names.includes(name));
+  return {
+    ...last,
+    tree: { ...rest, hosts: Object.fromEntries(hosts), ...mapOf(prune({ segments, clusters })) },
+  };
 }
 
 /** The segments or clusters that contained an absent host, with that host in its old position. */
