@@ -15,6 +15,8 @@ describe("A habit from another tool", () => {
     ["show -f plan.json", "as an argument"],
     ["init -i hosts.ini", "`--inventory FILE`"],
     ["apply plan.json -auto-approve", "`--yes`"],
+    ["apply plan.json --force", "`--accept NAME`"],
+    ["plan --override-check", "`--accept NAME`"],
     ["trace n1 n2 --port 6443", "`--tcp PORT`"],
     ["trace n1 n2 6443", "`--tcp PORT`"],
     ["validate change.yaml", "`pointsman check`"],
@@ -30,6 +32,7 @@ describe("A habit from another tool", () => {
     ["plna", "Did you mean plan?"],
     ["plan --chnage change.yaml", "Did you mean --change?"],
     ["verify -c 3", "Next:  See"],
+    ["matrix --force", "Did you mean --format?"],
     ["docs -f", "Next:  See"],
     ["trace n1", "Next:  See"],
   ])("is not suspected in %s", async (line, said) => {

@@ -33,6 +33,7 @@ const OPTIONS: readonly (readonly [word: RegExp, ours: string, hint: string])[] 
   [PORT_OPTION, "--tcp", "Pass a port as `--tcp PORT` or `--udp PORT`."],
   [/^--?out$/, "--output", "Say where to write the result with `-o`."],
   [/^--?auto-approve$/, "--yes", "Skip the question with `--yes`."],
+  [/^--(?:force|override[\w-]*)$/, "--accept", "Pass each `--accept NAME` that the refusal prints."],
   [/^(?:-l|--limit|--?target)$/, "--change", "Select hosts with `hosts` in the change file."],
 ];
 
