@@ -33,7 +33,7 @@ export {
 export { MANIFEST_NAME, readManifestTree } from "./manifest-tree.js";
 export { findDamagedDocuments, findEndpointPorts, readManifest, splitDocuments } from "./manifests.js";
 export { moveAddress, moveManifests, moveObject, withoutBalancers } from "./move-addresses.js";
-export { FILE_NAMINGS, HOST_SOURCES, sourceOfNamed } from "./named-files.js";
+export { FILE_NAMINGS, HOST_SOURCES, NAMING_BASES, sourceOfNamed } from "./named-files.js";
 export { type ListedNode, NODES_FILE, nodesSchema } from "./nodes.js";
 export { kindOfObject, OBJECT_RESOURCES, OBJECT_SYNTAX } from "./objects.js";
 export {

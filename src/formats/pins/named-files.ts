@@ -20,7 +20,7 @@ const DHCP_OPTIONS = source("dhcp", NO_NAME, "", { impliedKey: "dhcp-option" });
 /** Every source of a host's scan, whose script refers to them by index. */
 export const HOST_SOURCES: readonly FileSource[] = [...FILE_SOURCES, RECORDS, RESERVATIONS, DHCP_OPTIONS];
 
-/** The settings that a host's scan follows, if their path is absolute. */
+/** The settings that a host's scan follows. */
 export const FILE_NAMINGS: readonly FileNaming[] = [
   naming("dnsmasq.conf", "conf-file|conf-dir|servers-file"),
   naming("dnsmasq.conf", "addn-hosts|hostsdir", RECORDS),
@@ -33,6 +33,23 @@ export const FILE_NAMINGS: readonly FileNaming[] = [
   naming("dhcpd.conf", "include"),
   naming("keepalived.conf", "include[rmwba]?"),
   naming("nginx.conf", "include"),
+];
+
+/** Where a program looks for a file with a relative path. */
+export interface NamingBase {
+  readonly from: FileSource;
+  /** `.` is that of the file with the setting. */
+  readonly directory: string;
+  /** The setting that names another one. */
+  readonly key?: string;
+}
+
+/** The other programs use their working directory, which is `/` for a service. */
+export const NAMING_BASES: readonly NamingBase[] = [
+  { from: sourceNamed("unbound.conf"), directory: "/etc/unbound", key: "directory" },
+  { from: sourceNamed("named.conf"), directory: "/", key: "directory" },
+  { from: sourceNamed("keepalived.conf"), directory: "." },
+  { from: sourceNamed("nginx.conf"), directory: "/etc/nginx" },
 ];
 
 function naming(name: string, keys: string, to = sourceNamed(name)): FileNaming {

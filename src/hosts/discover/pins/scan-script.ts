@@ -4,6 +4,7 @@ import {
   LINK_PATTERNS,
   MAX_CONTEXT,
   MOUNT_PATTERNS,
+  NAMING_BASES,
   PATTERNS,
 } from "#formats/pins/index.js";
 
@@ -15,13 +16,28 @@ const NAMINGS = FILE_NAMINGS.map(
     `  if (source == "${HOST_SOURCES.indexOf(from)}" && first ~ /^(${keys})$/) return nameFiles(${HOST_SOURCES.indexOf(to)}, first, after)`,
 );
 
+const BASES = NAMING_BASES.flatMap(({ from, key }) =>
+  key === undefined
+    ? []
+    : `  if (source == "${HOST_SOURCES.indexOf(from)}" && first == "${key}" && pathIn(after) ~ "^/") print "base " source " " pathIn(after)`,
+);
+
+const LOOKS_BESIDE = NAMING_BASES.flatMap(({ from, directory }) =>
+  directory === "." ? HOST_SOURCES.indexOf(from) : [],
+);
+
 /** The `file` of a logging channel is BIND's log. After its directory, `conf-dir` lists endings: `*.conf` to read, or `.bak` to skip. */
 const FOLLOW = `
-function nameFiles(to, first, path,  parts, count, at, skipped, wanted) {
-  gsub(/["\\047]/, "", path); sub(/^[ =:]+/, "", path); sub(/[ }]+$/, "", path)
-  skipped = ","
+function pathIn(text) {
+  gsub(/["\\047]/, "", text); sub(/^[ =:]+/, "", text); sub(/[ }]+$/, "", text); sub("^([.]/)+", "", text)
+  return text
+}
+function nameFiles(to, first, path,  parts, count, at, skipped, wanted, folder) {
+  path = pathIn(path); skipped = ","
   if (first == "conf-dir") { count = split(path, parts, / *, */); path = parts[1]; sub("/+$", "", path) }
-  if (path !~ "^/") return
+  if (path == "") return
+  if (path !~ "^/" && source ~ /^(${LOOKS_BESIDE.join("|")})$/) { folder = place; sub("[^/]*$", "", folder); path = folder path }
+  if (path !~ "^/") path = source " " path
   for (at = 2; at <= count; at++) if (parts[at] ~ /^[.][^ ]+$/) skipped = skipped parts[at] ","
   for (at = 2; at <= count; at++) if (parts[at] ~ /^[*]./) { wanted = 1; print "names " to " " skipped " " path "/" parts[at] }
   if (!wanted) print "names " to " " skipped " " path
@@ -30,7 +46,7 @@ function nameFiles(to, first, path,  parts, count, at, skipped, wanted) {
 function follow(first) {
   if (first == "zone" || first == "channel") block = first
   if (first == "file" && block == "channel") return
-${NAMINGS.join("\n")}
+${[...BASES, ...NAMINGS].join("\n")}
 }`;
 
 /** `scanText` in awk, compatible with mawk, gawk and busybox. In a stream, a line starting with byte 1 names the object that follows. */
@@ -133,7 +149,7 @@ ${Object.entries(PATTERNS)
  * Defines `scan SOURCE COMMENT KEYS THROUGH [FILE...]`. It prints `file SOURCE PATH` or `object KIND NAME`, and below it `at LINE KEY ADDRESS...`
  * for each statement with addresses or interfaces, the latter as `%NAME`, a guest's VLANs as `#LIST`, its MTU as `=NUMBER` and a port as `@NUMBER`;
  * `unread WHY PLACE` for what it did not read to the end; and `names SOURCE ,ENDING,... PATH` for files that a setting names, with
- * the endings to skip among them.
+ * the endings to skip among them. A relative `PATH` follows the index of its own source, for which `base SOURCE PATH` may name a directory.
  * Nothing else of a text is printed.
  */
 export const SCAN = `

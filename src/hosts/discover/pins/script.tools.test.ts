@@ -133,7 +133,7 @@ describe.each([
   it("follows the files and directories that dnsmasq names, each with its kind", () => {
     put({
       "etc/dnsmasq.conf": `conf-file=/srv/more\n#addn-hosts=/srv/old\nresolv-file=/srv/old\naddn-hosts=/etc/hosts
-conf-dir=/srv/a,.bak\nconf-dir=/srv/b/,*.on\naddn-hosts=/srv/${SECRET}\naddn-hosts=srv/old\nconf-file=/dev/null\n`,
+conf-dir=/srv/a,.bak\nconf-dir=/srv/b/,*.on\naddn-hosts=/srv/${SECRET}\naddn-hosts=\nconf-file=/dev/null\n`,
       "srv/more": `conf-file=/srv/more\nconf-file=/etc/dnsmasq.conf\naddn-hosts = "/srv/lan names" # ours
 hostsdir=/srv/names/\ndhcp-hostsfile=/srv/hosts\nserver=10.0.0.1\n`,
       "srv/lan names": `10.0.0.2 ${SECRET}#10.0.0.99\nconf-file=/srv/old\n`,
@@ -187,6 +187,42 @@ hostsdir=/srv/names/\ndhcp-hostsfile=/srv/hosts\nserver=10.0.0.1\n`,
       "/srv/fixed": ["1 dhcp fixed-address 10.0.0.4"],
       "/srv/lan": ["1 dns - 10.0.0.5"],
     });
+  });
+
+  it("looks for a relative path where its program does, and nowhere else", () => {
+    put({
+      "etc/dnsmasq.conf": "addn-hosts=srv/names\n",
+      "srv/names": "10.0.0.1 n1\n",
+      "etc/nginx/sites-enabled/a": "server { include ./snippets/a; include none/*.conf; }\n",
+      "etc/nginx/snippets/a": "listen 10.0.0.2:80;\n",
+      "etc/keepalived/conf.d/a.conf": "include vrrp\n",
+      "etc/keepalived/conf.d/vrrp": "unicast_src_ip 10.0.0.3\n",
+      "etc/unbound/unbound.conf": 'server:\n  directory: ""\n  include: "records"\n',
+      "etc/unbound/records": 'local-data: "n4. A 10.0.0.4"\n',
+      "etc/bind/named.conf.local": 'zone "lan" { file "lan"; };\n',
+      "etc/bind/named.conf.options": 'options { directory "/var/cache/bind"; };\n',
+      "var/cache/bind/lan": "n5 A 10.0.0.5\n",
+      ...Object.fromEntries(
+        ["lan", "etc/bind/lan", "etc/keepalived/vrrp", "etc/nginx/sites-enabled/snippets/a"].map((path) => [
+          path,
+          "10.0.0.99\n",
+        ]),
+      ),
+    });
+    const { found, unread } = scan();
+    expect(told(found)).toEqual({
+      "/srv/names": ["1 dns - 10.0.0.1"],
+      "/etc/nginx/snippets/a": ["1 socket listen 10.0.0.2"],
+      "/etc/keepalived/conf.d/vrrp": ["1 keepalived unicast_src_ip 10.0.0.3"],
+      "/etc/unbound/records": ["1 dns local-data 10.0.0.4"],
+      "/var/cache/bind/lan": ["1 dns - 10.0.0.5"],
+    });
+    expect(unread).toEqual([]);
+  });
+
+  it("reports a relative path that leads to no file, but not an absolute one", () => {
+    put({ "etc/dhcp/dhcpd.conf": 'include "fixed";\ninclude "/srv/gone";\n' });
+    expect(scan().unread).toEqual([{ place: "/fixed", why: "failed" }]);
   });
 
   it("takes a named path literally, and reports one that it cannot read", () => {

@@ -2,6 +2,7 @@ import {
   FILE_NAMINGS,
   FILE_SOURCES,
   HOST_SOURCES,
+  NAMING_BASES,
   OBJECT_RESOURCES,
   OBJECT_SYNTAX,
   type Syntax,
@@ -29,22 +30,37 @@ const FOLLOWS = [...new Set(FILE_NAMINGS.map(({ to }) => to))].map(
   (source) => `  follow ${HOST_SOURCES.indexOf(source)} ${words(source)}`,
 );
 
+const BASES = NAMING_BASES.map(({ from, directory }) => `${HOST_SOURCES.indexOf(from)} ${directory}`);
+
 /**
- * `sift` is `scan`, but keeps the `names` lines in `named`. `follow` looks at the files that the lines of `round` name for one source,
- * unless they are among the `seen`. While `IFS` is a newline, an unquoted path is expanded as a glob and in no other way. As dnsmasq
- * does, it skips the backups of editors in a directory.
+ * `sift` is `scan`, but keeps the `names` lines in `named`, and the `base` lines in `bases`. `follow` looks at the files that the lines of
+ * `round` name for one source, unless they are among the `seen`. While `IFS` is a newline, an unquoted path is expanded as a glob and in no
+ * other way. As dnsmasq does, it skips the backups of editors in a directory. `resolve` makes `path` absolute. If no file is there, its
+ * program may have been started in another directory, so it counts as unread.
  */
 const NAMED_FILES = `
 newline='
 '
-IFS=$newline named= seen=$newline left=${MAX_FILES}
+IFS=$newline named= seen=$newline left=${MAX_FILES} bases='${BASES.join("\n")}'
 sift() {
   local line
   set -f
   for line in $(scan "$@"); do
-    case $line in 'names '*) named=$named\${line#* }$newline ;; *) printf '%s\\n' "$line" ;; esac
+    case $line in
+      'names '*) named=$named\${line#* }$newline ;;
+      'base '*) bases=$bases$newline\${line#* } ;;
+      *) printf '%s\\n' "$line" ;;
+    esac
   done
   set +f
+}
+resolve() {
+  local line base=
+  set -f
+  for line in $bases; do [ "\${line%% *}" != "\${path%% *}" ] || base=\${line#* }; done
+  set +f
+  path=\${base%/}/\${path#* }
+  case $path in *'*'* | *'?'* | *'['*) ;; *) [ -e "$root$path" ] || printf 'unread failed %s\\n' "$path" ;; esac
 }
 follow() {
   local line skipped path file
@@ -53,6 +69,7 @@ follow() {
     set +f
     [ "\${line%% *}" = "$1" ] || continue
     line=\${line#* }; skipped=\${line%% *}; path=\${line#* }
+    case $path in /*) ;; *) resolve ;; esac
     [ ! -d "$root$path" ] || path=\${path%/}/*
     for file in "$root"$path; do
       case $file in *~ | */'#'*'#') continue ;; esac
