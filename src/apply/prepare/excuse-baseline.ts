@@ -1,8 +1,8 @@
 import { describeReadings, type JournalNote, type RunProgram } from "#apply/engine/index.js";
 import { compareCells } from "#hosts/probe/index.js";
-import type { Cell, CellReading } from "#model/probes/index.js";
+import { type Cell, type CellReading, nameOfCell } from "#model/probes/index.js";
 import type { OpenedHosts } from "./ports/opened-hosts.js";
-import { mapGates, nameOfCell } from "./program/gates.js";
+import { mapGates } from "./program/gates.js";
 
 /**
  * What a skipped or accepted `baseline` means for the gates: a probe that is not as expected before the change, twice in a row, says nothing

@@ -9,10 +9,9 @@ import {
   viewOf,
 } from "#model/index.js";
 import { familyOf, formatIp, type Ip, parseIp } from "#model/ip/index.js";
-import { type Cell, readCellTarget } from "#model/probes/index.js";
+import { type Cell, nameOfCell, readCellTarget } from "#model/probes/index.js";
 import { fewQuoted } from "#model/text/index.js";
 import { compileHost, routeOutput } from "#simulate/dataplane/index.js";
-import { nameOfCell } from "./program/gates.js";
 
 /** A run whose gate has failed. `states` has the network before the first phase, and after each. */
 interface FailedGate {

@@ -19,6 +19,11 @@ export interface Cell {
   readonly asked?: readonly HostId[];
 }
 
+/** A key for sets and maps of cells. Journals store it. */
+export function nameOfCell({ from, to }: Pick<Cell, "from" | "to">): string {
+  return `${from} ${to}`;
+}
+
 /** The ends that were looked up for a cell of pods or Services. */
 export interface ProbePath {
   /** The sending pod's name in /run/netns; missing if the host sends. */

@@ -5,7 +5,7 @@
  * Not for: sending probes (`hosts/probe`), or predicting them (`simulate/dataplane`).
  * Law: a target is plain data, so a journal can store it.
  */
-export type { Cell, CellReading, ProbePath } from "./cell.js";
+export { type Cell, type CellReading, nameOfCell, type ProbePath } from "./cell.js";
 export { countHolders, type HolderCount, type HolderSighting, isUnanswered } from "./holders.js";
 export {
   type ArpAnswers,

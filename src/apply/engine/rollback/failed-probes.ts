@@ -1,4 +1,4 @@
-import type { Cell } from "#model/probes/index.js";
+import { type Cell, nameOfCell } from "#model/probes/index.js";
 import { note, type RunContext } from "../rounds/context.js";
 
 /**
@@ -25,9 +25,4 @@ export function listFailedProbes({ program, ports }: RunContext): readonly Cell[
     .flatMap(({ expected }) => expected)
     .filter((cell) => cell.expected === "delivered" && failed.has(nameOfCell(cell)));
   return [...new Map(cells.map((cell) => [nameOfCell(cell), cell])).values()];
-}
-
-/** Must give the same text as `nameOfCell` in `prepare`, which writes `passedBefore`. */
-function nameOfCell({ from, to }: Cell): string {
-  return `${from} ${to}`;
 }

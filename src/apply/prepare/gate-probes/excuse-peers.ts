@@ -1,8 +1,7 @@
 import type { MeasureCells } from "#apply/engine/index.js";
 import { distinctBy } from "#model/index.js";
-import type { Cell, CellReading } from "#model/probes/index.js";
+import { type Cell, type CellReading, nameOfCell } from "#model/probes/index.js";
 import { fewQuoted } from "#model/text/index.js";
-import { nameOfCell } from "../program/gates.js";
 
 /** Asks the controls of each lost cell. If some have lost its peer too and none reaches it, the peer is gone, and fails no gate. */
 export function excusePeers(measure: MeasureCells): MeasureCells {

@@ -1,10 +1,9 @@
 import { describeReadings, type JournalNote, type RunProgram } from "#apply/engine/index.js";
 import { type Failure, ok, type Result, type Snapshot } from "#model/index.js";
-import type { Cell, CellReading } from "#model/probes/index.js";
+import { type Cell, type CellReading, nameOfCell } from "#model/probes/index.js";
 import type { OpenedHosts } from "../ports/opened-hosts.js";
 import { openAccepted } from "../program/accepted-cells.js";
 import { withAwaitedTunnels } from "../program/find-awaited.js";
-import { nameOfCell } from "../program/gates.js";
 import type { ReadyPlan } from "../program/ready-plan.js";
 import { surveyWorkloads, WORKLOADS } from "../workloads/survey-workloads.js";
 import { noteWorkloads } from "../workloads/workload-cells.js";

@@ -1,7 +1,7 @@
 import type { RunProgram } from "#apply/engine/index.js";
 import { hostId } from "#model/index.js";
-import type { Cell } from "#model/probes/index.js";
-import { type GateProbe, nameOfCell } from "../program/gates.js";
+import { type Cell, nameOfCell } from "#model/probes/index.js";
+import type { GateProbe } from "../program/gates.js";
 import type { ReadyPlan } from "../program/ready-plan.js";
 
 /**

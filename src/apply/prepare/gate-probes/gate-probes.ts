@@ -1,7 +1,7 @@
 import type { RunProgram } from "#apply/engine/index.js";
 import type { Snapshot } from "#model/index.js";
-import type { Cell, CellReading } from "#model/probes/index.js";
-import { type CellEnds, type GateProbe, mapGates, nameOfCell } from "../program/gates.js";
+import { type Cell, type CellReading, nameOfCell } from "#model/probes/index.js";
+import { type CellEnds, type GateProbe, mapGates } from "../program/gates.js";
 import { findKeptFlows, findTunnelledFlows } from "../program/measured-cells.js";
 import { probeNewVips } from "../program/new-vip.js";
 import type { ReadyPlan } from "../program/ready-plan.js";

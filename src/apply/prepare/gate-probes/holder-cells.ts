@@ -12,10 +12,10 @@ import {
 } from "#model/index.js";
 import { contains, familyOf, formatIp, type Ip, parseIp } from "#model/ip/index.js";
 import { nodeAddressesOf } from "#model/nodes/index.js";
-import { type Cell, nameTarget } from "#model/probes/index.js";
+import { type Cell, nameOfCell, nameTarget } from "#model/probes/index.js";
 import { clustersOf, type GuardedStep, guardedStepsOf, invariantsOf } from "#plan/file/index.js";
 import { mayStop, readInvariants } from "#plan/review/index.js";
-import { type GateProbe, nameOfCell } from "../program/gates.js";
+import type { GateProbe } from "../program/gates.js";
 import type { ReadyPlan } from "../program/ready-plan.js";
 import { nameAddresses } from "../workloads/measure-holders.js";
 import type { ClusterWorkloads } from "../workloads/survey-workloads.js";

@@ -9,10 +9,10 @@ import {
   type Snapshot,
 } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
-import { type Cell, nameTarget } from "#model/probes/index.js";
+import { type Cell, nameOfCell, nameTarget } from "#model/probes/index.js";
 import { changesIpv6, guardedStepsOf, invariantsOf, provesIpv6 } from "#plan/file/index.js";
 import { mayStop, readInvariants } from "#plan/review/index.js";
-import { type CellEnds, type GateProbe, nameOfCell } from "../program/gates.js";
+import type { CellEnds, GateProbe } from "../program/gates.js";
 import { choosePeers } from "../program/peers.js";
 import type { ReadyPlan } from "../program/ready-plan.js";
 import { listPingedAddresses, type PingedAddress } from "./ipv6-addresses.js";

@@ -1,10 +1,10 @@
 import type { RunProgram } from "#apply/engine/index.js";
 import type { Snapshot, StagedHost } from "#model/index.js";
 import { parseIPv4 } from "#model/ip/index.js";
-import type { Cell } from "#model/probes/index.js";
+import { type Cell, nameOfCell } from "#model/probes/index.js";
 import { buildRelation, type Relation } from "#plan/proof/index.js";
 import { buildWorld } from "#simulate/dataplane/index.js";
-import { type GateProbe, nameOfCell } from "../program/gates.js";
+import type { GateProbe } from "../program/gates.js";
 import type { ReadyPlan } from "../program/ready-plan.js";
 
 /**

@@ -1,6 +1,5 @@
 import type { MeasureCells } from "#apply/engine/index.js";
-import type { Cell, CellReading } from "#model/probes/index.js";
-import { nameOfCell } from "../program/gates.js";
+import { type Cell, type CellReading, nameOfCell } from "#model/probes/index.js";
 
 /** After a longer pause, such as a prompt or a wait for the cluster, someone else may have opened the path. */
 const SILENCE_HOLDS_MS = 10_000;

@@ -1,8 +1,8 @@
 import type { RunProgram } from "#apply/engine/index.js";
 import { groupBy, grouped, type HostId, hostId } from "#model/index.js";
-import type { Cell } from "#model/probes/index.js";
+import { type Cell, nameOfCell } from "#model/probes/index.js";
 import { MAX_PEERS_IN_USE, type PeerInUse, type PlanFile } from "#plan/file/index.js";
-import { type GateProbe, nameOfCell } from "../program/gates.js";
+import type { GateProbe } from "../program/gates.js";
 import type { ReadyPlan, RunPeer } from "../program/ready-plan.js";
 import { buildExposure, type Exposure, NEVER } from "./peer-exposure.js";
 

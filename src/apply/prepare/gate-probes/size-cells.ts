@@ -2,10 +2,10 @@ import type { RunProgram } from "#apply/engine/index.js";
 import { type Host, linkOf, networkOf, type Snapshot, viewOf } from "#model/index.js";
 import { contains, familyOf, type Ip, parseIp } from "#model/ip/index.js";
 import { isClusterLink } from "#model/nodes/index.js";
-import { type Cell, sizedCell } from "#model/probes/index.js";
+import { type Cell, nameOfCell, sizedCell } from "#model/probes/index.js";
 import { evaluateFlow, type World } from "#simulate/dataplane/index.js";
 import { buildWorlds } from "../program/expected-cells.js";
-import { type GateProbe, nameOfCell } from "../program/gates.js";
+import type { GateProbe } from "../program/gates.js";
 import type { ReadyPlan } from "../program/ready-plan.js";
 
 /** A ping of this size passes any link; it shows that a host can forbid fragmentation and gets a reply. */

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { RunProgram } from "#apply/engine/index.js";
 import { hostId, type Snapshot } from "#model/index.js";
-import type { Cell } from "#model/probes/index.js";
+import { type Cell, nameOfCell } from "#model/probes/index.js";
 import type { GuardedStep, PlanFile } from "#plan/file/index.js";
 import { buildSnapshot, type HostSketch } from "../../../../test/builders/fleet-builder.js";
 import { runIpv6 } from "../../../../test/builders/ipv6-builder.js";
@@ -19,7 +19,6 @@ import {
 } from "../../../../test/run/run-parts.js";
 import { clusterOf } from "../../../../test/run/sketched-run.js";
 import { findOtherAddresses } from "../open-hosts.js";
-import { nameOfCell } from "../program/gates.js";
 import type { ReadyPlan } from "../program/ready-plan.js";
 import { probeUses } from "./use-cells.js";
 

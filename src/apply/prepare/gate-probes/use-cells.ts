@@ -1,9 +1,9 @@
 import type { RunProgram } from "#apply/engine/index.js";
 import { type HostId, hostId, readSysctl, type Snapshot } from "#model/index.js";
 import { isClusterLink } from "#model/nodes/index.js";
-import { type Cell, readCellTarget, readNamedTarget } from "#model/probes/index.js";
+import { type Cell, nameOfCell, readCellTarget, readNamedTarget } from "#model/probes/index.js";
 import { mayStop } from "#plan/review/index.js";
-import { type CellEnds, type GateProbe, nameOfCell } from "../program/gates.js";
+import type { CellEnds, GateProbe } from "../program/gates.js";
 import { choosePeers, SMALL_FLEET } from "../program/peers.js";
 import type { ReadyPlan } from "../program/ready-plan.js";
 import { buildScene, joinByHost } from "./gate-scene.js";

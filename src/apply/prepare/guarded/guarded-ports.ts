@@ -1,6 +1,7 @@
 import type { Learnt, RunPhase, RunPorts, RunProgram } from "#apply/engine/index.js";
 import { askAsRoot, inParallel, type RootReading } from "#hosts/probe/index.js";
 import { groupBy, type Host, type HostId, hostId, mapHosts, type Snapshot } from "#model/index.js";
+import { nameOfCell } from "#model/probes/index.js";
 import {
   type GuardedStep,
   guardedStepsAt,
@@ -12,7 +13,6 @@ import { readInvariants } from "#plan/review/index.js";
 import { NEW_ADDRESS } from "../addresses/ask-owners.js";
 import { probeActivated } from "../addresses/probe-activated.js";
 import type { OpenedHosts } from "../ports/opened-hosts.js";
-import { nameOfCell } from "../program/gates.js";
 import { SMALL_FLEET } from "../program/peers.js";
 import { carryRules, carrySettings } from "./carry-effect.js";
 import { type ClientRun, doubtClients, saveClients, testClients } from "./clients.js";

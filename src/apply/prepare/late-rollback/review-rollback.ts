@@ -12,14 +12,14 @@ import {
   tellOwners,
 } from "#model/index.js";
 import { parseIp } from "#model/ip/index.js";
-import { type Cell, isOfHolder } from "#model/probes/index.js";
+import { type Cell, isOfHolder, nameOfCell } from "#model/probes/index.js";
 import { fewQuoted, list, plural } from "#model/text/index.js";
 import { clustersOf, invariantsOf, listRenames, type ReadPlan, replayPlan } from "#plan/file/index.js";
 import { wordOfLink } from "#simulate/boot/index.js";
 import { withoutPods } from "#simulate/live/index.js";
 import type { ReadyRun } from "../carry-out.js";
 import { excuseBaseline } from "../excuse-baseline.js";
-import { type CellEnds, nameOfCell } from "../program/gates.js";
+import type { CellEnds } from "../program/gates.js";
 import { readPlanOfRun } from "../run-hosts.js";
 import { type CheckedRun, checkRollback, type PredictedRollback } from "./check-rollback.js";
 import { compareProbes } from "./compare-probes.js";

@@ -12,13 +12,13 @@ import {
   withView,
 } from "#model/index.js";
 import { FAMILIES, type Family, formatIp, IPV4, parseIp } from "#model/ip/index.js";
-import type { Cell } from "#model/probes/index.js";
+import { type Cell, nameOfCell } from "#model/probes/index.js";
 import { openingStepsOf, provesIpv6 } from "#plan/file/index.js";
 import type { BrokenFlow } from "#plan/planner/index.js";
 import { checkOrder, type OrderCheck, orderOf } from "#plan/safety/index.js";
 import { describePackets, evaluateFlow } from "#simulate/dataplane/index.js";
 import { buildWorlds, expectCells } from "../program/expected-cells.js";
-import { mapGates, nameOfCell } from "../program/gates.js";
+import { mapGates } from "../program/gates.js";
 import { afterManualSteps } from "../program/manual-steps.js";
 import { openMeasured } from "../program/measured-cells.js";
 import { say } from "../program/messages.js";

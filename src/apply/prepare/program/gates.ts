@@ -35,8 +35,3 @@ export function mapGates(program: RunProgram, cellsOf: (gate: Gate) => readonly 
     }),
   };
 }
-
-/** A key for sets and maps of cells. */
-export function nameOfCell({ from, to }: CellEnds): string {
-  return `${from} ${to}`;
-}

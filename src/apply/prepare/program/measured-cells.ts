@@ -1,5 +1,6 @@
 import type { RunProgram } from "#apply/engine/index.js";
 import { formatIp, IPV4, isIPv6, parseIPv4 } from "#model/ip/index.js";
+import { nameOfCell } from "#model/probes/index.js";
 import { invariantsOf, measuredOf } from "#plan/file/index.js";
 import {
   findInvariant,
@@ -9,7 +10,7 @@ import {
   stagedIn,
   stageHosts,
 } from "#plan/planner/index.js";
-import { mapGates, nameOfCell } from "./gates.js";
+import { mapGates } from "./gates.js";
 import type { ReadyPlan } from "./ready-plan.js";
 
 /** The model cannot predict flows that did not behave as modelled when the plan was made, so their cells are left open. */

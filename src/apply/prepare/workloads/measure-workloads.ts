@@ -12,11 +12,11 @@ import {
   type Cell,
   type CellReading,
   isOfHolder,
+  nameOfCell,
   type ProbePath,
   readWorkloadTarget,
   type WorkloadTarget,
 } from "#model/probes/index.js";
-import { nameOfCell } from "../program/gates.js";
 import { findPaths, viewWorkloads, type WorkloadCell, type WorkloadView } from "./find-paths.js";
 import { measureHolders } from "./measure-holders.js";
 import { say } from "./messages.js";

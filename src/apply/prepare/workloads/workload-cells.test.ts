@@ -1,12 +1,11 @@
 import { describe, expect, it } from "vitest";
 import type { RunProgram } from "#apply/engine/index.js";
 import { hostId, type Snapshot } from "#model/index.js";
-import { nameTarget } from "#model/probes/index.js";
+import { nameOfCell, nameTarget } from "#model/probes/index.js";
 import type { Gap, PlanFile } from "#plan/file/index.js";
 import { buildSnapshot } from "../../../../test/builders/fleet-builder.js";
 import { programWith } from "../../../../test/builders/run-examples.js";
 import { cellNamed, readyWith, runPhases } from "../../../../test/run/run-parts.js";
-import { nameOfCell } from "../program/gates.js";
 import type { ReadyPlan } from "../program/ready-plan.js";
 import type { WorkloadTest } from "./list-tests.js";
 import type { ClusterWorkloads } from "./survey-workloads.js";

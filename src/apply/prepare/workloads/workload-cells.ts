@@ -1,10 +1,10 @@
 import type { JournalNote, RunProgram } from "#apply/engine/index.js";
 import { distinctBy, type HostId, networkOf, type Snapshot, snapshotIn } from "#model/index.js";
 import { contains, familyOf, parseIp } from "#model/ip/index.js";
-import { readWorkloadTarget, type WorkloadTarget } from "#model/probes/index.js";
+import { nameOfCell, readWorkloadTarget, type WorkloadTarget } from "#model/probes/index.js";
 import { type Gap, invariantsOf } from "#plan/file/index.js";
 import { mayStop, readInvariants } from "#plan/review/index.js";
-import { type GateProbe, nameOfCell } from "../program/gates.js";
+import type { GateProbe } from "../program/gates.js";
 import type { ReadyPlan } from "../program/ready-plan.js";
 import { listWorkloadTests, type WorkloadTest } from "./list-tests.js";
 import { say } from "./messages.js";
