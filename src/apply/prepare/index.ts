@@ -28,6 +28,7 @@
 export { probeActivated } from "./addresses/probe-activated.js";
 export { probeInRunbook } from "./addresses/probe-in-runbook.js";
 export { fitToAddresses } from "./addresses/probe-in-steps.js";
+export { askClaim } from "./ask-claim.js";
 export { attemptRun } from "./attempt-run.js";
 export { carryOut, type ReadyRun } from "./carry-out.js";
 export { checkWindow } from "./check-window.js";

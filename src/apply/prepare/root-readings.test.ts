@@ -1,6 +1,7 @@
 import { expect, it } from "vitest";
 import { askComponents, askKubeVips, type SessionOf } from "#hosts/probe/index.js";
 import { hostId, ok } from "#model/index.js";
+import { askClaim } from "./ask-claim.js";
 import { readHostProgram } from "./host-program.js";
 
 const PROGRAM = readHostProgram();
@@ -23,4 +24,9 @@ it.each([
 ])("Under the narrow sudo rule, %s if the host program has its readings", async (_, ask, ofRoot, seen) => {
   expect(await ask(logIn(PROGRAM.text, ofRoot), hostId("cp1"))).toMatchObject([seen]);
   expect(await ask(logIn(PROGRAM.withScripts([]).text, ofRoot), hostId("cp1"))).toEqual([]);
+});
+
+it("Under the narrow sudo rule, a reading of the hosts sees the lock of a run", async () => {
+  expect(await askClaim(logIn(PROGRAM.text, "r1\n"), hostId("cp1"))).toBe("r1");
+  expect(await askClaim(logIn(PROGRAM.text, ""), hostId("cp1"))).toBeNull();
 });

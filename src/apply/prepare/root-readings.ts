@@ -5,7 +5,8 @@ import {
   KUBE_VIPS_READING,
   type RootReading,
 } from "#hosts/probe/index.js";
-import { KNOWN_DISTRIBUTIONS } from "#model/index.js";
+import { KNOWN_DISTRIBUTIONS, STATE_FOLDER } from "#model/index.js";
+import { claimReading } from "./ask-claim.js";
 import { STARTS_READING } from "./fit-time-limits.js";
 import { STORED_RULES_READING } from "./guarded/guarded-ports.js";
 import { HEARTBEATS_READING } from "./health/heartbeats.js";
@@ -42,4 +43,5 @@ export const ROOT_READINGS: readonly RootReading[] = [
   BOOT_RISKS_READING,
   VRRP_READING,
   USER_READING,
+  claimReading(STATE_FOLDER),
 ];

@@ -1,4 +1,5 @@
 import {
+  askClaim,
   controllerOf,
   findRecentTraces,
   type HostsRequest,
@@ -9,8 +10,8 @@ import {
 } from "#apply/prepare/index.js";
 import { closeAfter } from "#hosts/collect/index.js";
 import type { HostSurvey } from "#hosts/discover/index.js";
-import { askHost, inParallel, TOOL_PATH } from "#hosts/probe/index.js";
-import { err, type Failure, type Fleet, type HostId, ok, type Result, STATE_FOLDER } from "#model/index.js";
+import { inParallel } from "#hosts/probe/index.js";
+import { err, type Failure, type Fleet, type HostId, ok, type Result } from "#model/index.js";
 import { type FilesRequest, type RecordedFiles, recordFiles } from "../checkout/record-files.js";
 import { surveyHosts } from "../checkout/refresh-snapshot.js";
 import { type CollectResult, collectFrom } from "../collect/collect.js";
@@ -59,18 +60,15 @@ export function readHosts(request: ReadingRequest): Promise<Result<HostsReading,
   });
 }
 
-/** Hosts in the middle of a run may hold a change that their timers are about to revert. The host program need not be installed. */
+/** Hosts in the middle of a run may hold a change that their timers are about to revert. */
 async function findLock(
   { stateFolder, runs }: ReadingRequest,
   hosts: readonly HostId[],
   { sessionOf, hostProgram }: OpenedHosts,
 ): Promise<Failure | null> {
   const claims = await inParallel(hosts, 16, async (host) => {
-    const words = [`${hostProgram.folderOf?.(host) ?? STATE_FOLDER}/claim`];
-    const script = `${TOOL_PATH}\nreadlink "$1"`;
-    const answer = await askHost(sessionOf, host, { script, words, timeoutMs: 20_000 });
-    const run = answer.ok ? answer.value.stdout.trim() : "";
-    return run === "" ? [] : [{ host, run }];
+    const run = await askClaim(sessionOf, host, hostProgram.folderOf?.(host));
+    return run === null ? [] : [{ host, run }];
   });
   const [claim] = claims.flat();
   if (claim === undefined) return null;
