@@ -9,7 +9,15 @@ import { type Granting, settle } from "./granting.js";
 import { aimedText, type HostAim } from "./host-aim.js";
 import { mistake, note } from "./messages.js";
 import { renumberNetwork } from "./renumber.js";
-import { addressesInScope, blameUnread, linksInScope, linkTowards, passesOver, scopeText } from "./scope.js";
+import {
+  addressesInScope,
+  blameUnread,
+  linksInScope,
+  linkTowards,
+  passesOver,
+  scopeText,
+  withoutPassedOver,
+} from "./scope.js";
 
 /** Applies one request to each host that the entry selects. */
 export function applyRequest(granting: Granting, request: Wish): void {
@@ -47,6 +55,20 @@ export function applyRequest(granting: Granting, request: Wish): void {
       for (const aim of granting.aims) removeRoute(granting, aim, request.route, request.source);
       return;
   }
+}
+
+/** These find their interface by an address, and so would find one also on a host outside `within` or `segment`. */
+const FIND_OWN_LINK: ReadonlySet<Wish["kind"]> = new Set([
+  "address-add",
+  "address-remove",
+  "gateway",
+  "route-add",
+  "route-remove",
+]);
+
+/** Goes on without the hosts that the entry skips, unless the request leaves them alone by itself. */
+export function keepInScope(granting: Granting, { kind, source }: Wish): Granting {
+  return FIND_OWN_LINK.has(kind) ? withoutPassedOver(granting, source) : granting;
 }
 
 function applyPrefix(granting: Granting, request: Extract<Wish, { kind: "prefix" }>): void {

@@ -185,6 +185,26 @@ describe("edit, selecting hosts and settings", () => {
     });
   });
 
+  it.each([
+    "within: 10.1.0.0/24, gateway: 10.1.0.1",
+    "within: 10.1.0.0/24, gateway: none",
+    "within: 10.1.0.0/24, routes: { add: [10.9.0.0/16 via 10.1.0.1] }",
+    "within: 10.1.0.0/24, routes: { remove: [default] }",
+    "segment: storage, gateway: 10.1.0.1",
+    "segment: storage, routes: { add: [10.9.0.0/16 via 10.1.0.1] }",
+    "segment: storage, addresses: { add: [10.1.0.9/24] }",
+  ])("skips such a host also for `%s`", (request) => {
+    expect(edited(`  - { hosts: [a, n], ${request} }`).files.map(({ path }) => path)).toEqual(["a"]);
+  });
+
+  it("sets a gateway on each host in the network, and reports a network that no host is in", () => {
+    const { hosts } = edited("  - { hosts: [a, n], within: 10.0.0.0/24, gateway: 10.0.0.9 }");
+    expect(hosts.map(({ host }) => host.id)).toEqual(["a", "n"]);
+    expect(mistake("  - { hosts: [a, n], within: 10.7.0.0/24, gateway: 10.0.0.9 }")).toContain(
+      "None of the selected hosts has an interface in that network or segment.",
+    );
+  });
+
   it("derives the link of a gateway and of routes from the subnets, after the addresses have changed", () => {
     expect(
       added(

@@ -15,7 +15,7 @@ import {
 import { contains, covers, findIps, formatIp, IPV6, type Prefix } from "#model/ip/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { applyLinks } from "./apply-links.js";
-import { applyRequest } from "./apply-requests.js";
+import { applyRequest, keepInScope } from "./apply-requests.js";
 import { type ChangeContext, type Granting, settle } from "./granting.js";
 import {
   type AimedAddress,
@@ -177,7 +177,8 @@ function applyWishes(selected: Granting, entry: Extract<ChangeEntry, { kind: "ho
     if (granting.aims.length === 0) return;
   }
   const { wishes } = entry;
-  for (const request of wishes) applyRequest(withoutLeased({ ...granting, wishes }, request), request);
+  for (const request of wishes)
+    applyRequest(withoutLeased(keepInScope({ ...granting, wishes }, request), request), request);
 }
 
 /** Reports an issue and returns null if the entry's hosts or scope are invalid. */
