@@ -51,8 +51,9 @@ it("The fleet file's page shows the example site, and the message for a mistake 
   const [mistake] = read.ok ? [] : read.error;
   const quote = fences(FLEET_PAGE.page).find(({ language }) => language === "text");
   expect(quote?.lines).toEqual([
-    `${mistake?.source && formatSource(mistake.source)}: ${mistake?.message}`,
-    mistake?.hint,
+    `Error: ${mistake?.message}`,
+    `  Where: ${mistake?.source && formatSource(mistake.source)}`,
+    `  Next:  ${mistake?.hint}`,
   ]);
 });
 

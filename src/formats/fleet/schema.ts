@@ -97,7 +97,7 @@ const configurationFile = z
 const device = z.strictObject({
   links: z
     .record(link, z.array(linkAddress))
-    .describe("Its interfaces, by any name, with their addresses or `[]`."),
+    .describe("Its interfaces, by names of your choice, with their addresses or `[]`."),
   routes: optional(
     z.record(destination, nextHop),
     "The next hop or interface for each network, or for `default`.",
@@ -196,7 +196,11 @@ const cluster = z.strictObject({
     "The flannel backend. A node's config overrides it.",
     "`vxlan`",
   ),
-  podCidr: optional(networks, "The network of the pods. kubeadm needs it.", "`10.42.0.0/16`"),
+  podCidr: optional(
+    networks,
+    "The network of the pods. The default is that of k3s, so set it on kubeadm.",
+    "`10.42.0.0/16`",
+  ),
   serviceCidr: optional(
     networks,
     "The network of the Services.",
