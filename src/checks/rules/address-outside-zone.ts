@@ -19,7 +19,7 @@ import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
  * an address in a zone meant for other roles, or one whose subnet extends into such a zone. For example, a node with
  * `10.10.0.2/8` treats a guest zone `10.20.0.0/16` as on-link, so its traffic bypasses the router between the zones.
  *
- * An address that is in no zone gets a note, unless its host is a router.
+ * An address that is in no zone gets a note, unless its host is a router. A host whose role has no zone is skipped.
  *
  * **Fix:** Use the zone's prefix length and route to other zones, or correct the zone in the fleet file.
  */

@@ -18,9 +18,9 @@ import { fewLines } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
 /**
- * @check A node has several addresses and no `--node-ip`, so k3s may choose a different one after a restart. The check
- * counts addresses from DHCP, but not those on the cluster's own interfaces, such as `cni0`. It is an error if
- * `--node-ip` is an address that the host lacks.
+ * @check A node has several addresses, and neither `--node-ip` nor `--flannel-iface`, so k3s may choose a different one
+ * after a restart. The check counts addresses from DHCP, but not those on the cluster's own interfaces, such as `cni0`.
+ * It is an error if `--node-ip` is an address that the host lacks.
  *
  * **Fix:** Set `--node-ip` on every node.
  */

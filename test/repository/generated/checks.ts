@@ -14,8 +14,8 @@ to \`pointsman docs\`, as in \`pointsman docs duplicate-address\`. Each finding 
 In fleets of up to 64 hosts, Pointsman tests its fixes for prefix lengths, differing MTUs, proxy ARP and virtual IPs
 with \`check\` and \`plan\`, and prints the first that passes. Other fixes are untested suggestions.
 
-Checks of addresses, routes, neighbours and paths also cover IPv6, on hosts whose IPv6 was read. A link-local gateway
-such as \`fe80::1\` is not reported just because no known host has that address.
+Most checks of addresses, routes, neighbours and paths also cover IPv6, on hosts whose IPv6 was read. A link-local
+gateway such as \`fe80::1\` is not reported just because no known host has that address.
 `;
 
 /** A section for each rule, with its title and its `@check`. */
