@@ -381,7 +381,7 @@ export {
   virtualAddressesOf,
 } from "./owners/owner.js";
 export { claimPodRoutes, type ServiceOf, tellOwners } from "./owners/tell-owners.js";
-export { effectOfPath, type PathEffect } from "./path-effects.js";
+export { effectOfPath, isFileOfRename, type PathEffect } from "./path-effects.js";
 export { placeOnHost, type TreeFile } from "./place-on-host.js";
 export { isPlaceholder, makeUpMac } from "./placeholder-mac.js";
 export { type OperatingSystem, PROGRAMS } from "./platform.js";

@@ -45,3 +45,8 @@ const EFFECTS: readonly (readonly [paths: RegExp, effect: PathEffect])[] = [
 export function effectOfPath(path: string): PathEffect {
   return EFFECTS.find(([paths]) => paths.test(path))?.[1] ?? { kind: "now" };
 }
+
+/** Whether `rename` writes this file. In a step that renames nothing, it only keeps a NIC's present name, and so needs no reboot. */
+export function isFileOfRename(path: string): boolean {
+  return /^\/etc\/systemd\/network\/\d\d-pointsman-[^/]+\.link$/.test(path);
+}

@@ -163,6 +163,11 @@ describe("`rename`", () => {
     expect((await planRename("ifupdown", "e1: lan1", { [`before/${LINK}`]: file })).code).toBe(EXIT.done);
   });
 
+  it("asks for a reboot only if the name changes", async () => {
+    expect((await planRename("ifupdown", "e0: e0")).text).not.toContain("--reboot");
+    expect((await planRename("ifupdown", "e0: lan0")).text).toContain("--reboot all");
+  });
+
   it("fixes the present name without a reboot", async () => {
     const { step } = await planRename("ifupdown", "e0: e0");
     expect(step).toMatchObject({ files: [{ at: "/etc/systemd/network/00-pointsman-e0.link" }] });

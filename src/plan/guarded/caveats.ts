@@ -5,6 +5,7 @@ import {
   grouped,
   type Host,
   hostId,
+  isFileOfRename,
   isNetworkTool,
   linkOf,
   mayHaveRole,
@@ -108,10 +109,13 @@ export function findBootEffects(steps: readonly GuardedStep[]): readonly Caveat[
     const names = new Set(
       same.flatMap(({ renames = [] }) => renames.map(({ from, to }) => `\`${from}\` to \`${to}\``)),
     );
+    const untested = same.every(({ at }) => isFileOfRename(at))
+      ? "It keeps the NIC's present name, so `apply` needs no reboot."
+      : "No gate sees that, so `apply` needs `--reboot first`, which tests it under a timer.";
     const rest =
       names.size > 0
         ? `It renames ${few([...names])}, and the other files follow. So the plan needs \`apply --reboot all\`.`
-        : "No gate sees that, so `apply` needs `--reboot first`, which tests it under a timer.";
+        : untested;
     return {
       kind: "setting",
       message: `On ${fewQuoted(hosts)}, ${same[0].reader} reads ${paths} at the next boot. ${rest}`,

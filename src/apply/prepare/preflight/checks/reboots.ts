@@ -2,7 +2,14 @@ import { readFileSync } from "node:fs";
 import type { TrialBoot } from "#apply/engine/index.js";
 import { packagePath } from "#disk/index.js";
 import { askAsRoot, askHost, inParallel, type RootReading } from "#hosts/probe/index.js";
-import { grouped, type Host, type HostId, isDefaultRoute, type Snapshot } from "#model/index.js";
+import {
+  grouped,
+  type Host,
+  type HostId,
+  isDefaultRoute,
+  isFileOfRename,
+  type Snapshot,
+} from "#model/index.js";
 import { type Ip, parseIp } from "#model/ip/index.js";
 import { few, fewQuoted } from "#model/text/index.js";
 import { listUntestedAtBoot } from "../../program/trial-boots.js";
@@ -45,16 +52,13 @@ export const reboots: PreflightRule = {
   },
 };
 
-/** Without a reboot, `rename` writes such a file only to keep a NIC's present name. */
-const KEEPS_NAME = /^\/etc\/systemd\/network\/\d\d-pointsman-[^/]+\.link$/;
-
 /** No gate sees what such a file does, so every host would get it, and fail long after its timer has ended. */
 function findUntestedFiles({ program: { phases, boots = [] } }: CheckContext): readonly PreflightFinding[] {
   const all = grouped(listUntestedAtBoot(phases), ({ path }) => path);
   const isBooted = (host: HostId): boolean => boots.some((boot) => boot.host === host);
   return all.flatMap((same) => {
     const [{ path }] = same;
-    if (KEEPS_NAME.test(path) || same.some(({ host }) => isBooted(host))) return [];
+    if (isFileOfRename(path) || same.some(({ host }) => isBooted(host))) return [];
     return {
       outcome: "failed",
       detail: `Only a boot reads \`${path}\`, and this run reboots none of its hosts (${fewQuoted(same.map(({ host }) => host))}).`,
