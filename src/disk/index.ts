@@ -7,5 +7,5 @@
  */
 export { closeToOthers, isAnyPrivate, isPrivateSource } from "./access.js";
 export { packagePath } from "./package-path.js";
-export { resolveExisting, resolveInside } from "./resolve-inside.js";
+export { isAmongFilesOf, resolveExisting, resolveInside } from "./resolve-inside.js";
 export { beginFile, type FilePlace, removeFile, syncFiles, writeFile } from "./write-file.js";

@@ -9,15 +9,23 @@ import { failure, InputError } from "#model/index.js";
  */
 export function resolveInside(tree: string, path: string): string {
   const real = resolveExisting(resolve(path));
-  const names = relative(resolveExisting(resolve(tree)), real).split(sep);
-  if (names[0] !== ".." && !names.some((name) => name.toLowerCase() === ".git")) return real;
+  if (isAmongFilesOf(tree, real)) return real;
   const message = `Cannot write \`${path}\`: it leads to \`${real}\`, which is not among the files of \`${tree}\`.`;
   throw new InputError(
     failure("usage", message, { hint: "Remove the symbolic link, or name the real path." }),
   );
 }
 
-/** A link to nothing counts as missing, so it is replaced and never followed. */
+/** Whether a real path is in a directory, and not in its `.git`. */
+export function isAmongFilesOf(tree: string, real: string): boolean {
+  const names = relative(resolveExisting(resolve(tree)), real).split(sep);
+  return names[0] !== ".." && !names.some((name) => name.toLowerCase() === ".git");
+}
+
+/**
+ * A link to nothing counts as missing, so it is replaced and never followed. The system resolves the others, because Node.js would
+ * shorten `link/..` in a link's target without following that link.
+ */
 export function resolveExisting(path: string): string {
-  return existsSync(path) ? realpathSync(path) : join(resolveExisting(dirname(path)), basename(path));
+  return existsSync(path) ? realpathSync.native(path) : join(resolveExisting(dirname(path)), basename(path));
 }

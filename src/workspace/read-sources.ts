@@ -1,5 +1,5 @@
 import { isUtf8 } from "node:buffer";
-import { dirname, isAbsolute, join } from "node:path";
+import { dirname, isAbsolute, join, normalize } from "node:path";
 import { isPrivateSource } from "#disk/index.js";
 import type { SourceFile, SourceFiles } from "#edit/change-file/index.js";
 import type { RequestedChange } from "#formats/change/index.js";
@@ -32,5 +32,5 @@ export function readSources({ entries }: RequestedChange, fleetFile: string): Re
 
 /** A `from` is relative to its change file. */
 export function placeOfSource(changeFile: string, from: string): string {
-  return isAbsolute(from) ? from : join(dirname(changeFile), from);
+  return isAbsolute(from) ? normalize(from) : join(dirname(changeFile), from);
 }

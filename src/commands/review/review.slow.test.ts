@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process";
-import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { type Answer, runHere } from "../../../test/cli/in-process.js";
 import { writeFiles } from "../../../test/cli/snapshot-files.js";
@@ -272,5 +272,69 @@ describe("`edit --write`", () => {
     });
     expect((await run("edit", "--change", "change.yaml", "--write")).code).not.toBe(0);
     expect(git("status", "--porcelain")).toBe("");
+  });
+});
+
+describe("A file outside the repository", () => {
+  const TEXT = "not for the author";
+  const copying = (from: string) => ({
+    "change.yaml": change(`hosts: n1, files: [{ from: ${from}, to: /etc/note }], activate: "true"`),
+  });
+  let outside: string;
+
+  beforeEach(() => {
+    outside = mkdtempSync(join(tmpdir(), "pointsman-outside-"));
+    writeFiles(outside, { note: `${TEXT}\n`, "lan.yaml": `# ${TEXT}\n${netplan(11)}` });
+    writeFiles(folder, { ".git/note": `${TEXT}\n` });
+  });
+  afterEach(() => rmSync(outside, { recursive: true }));
+
+  function link(target: string, path: string): Record<string, string> {
+    symlinkSync(target, join(folder, path));
+    return {};
+  }
+
+  function mergeLink(): void {
+    commit(link(outside, "merged"));
+  }
+
+  it.each([
+    ["an absolute path", () => copying(join(outside, "note"))],
+    ["a relative path", () => copying(`../${basename(outside)}/note`)],
+    ["a path in .git", () => copying(".git/note")],
+    ["a new link", () => link(join(outside, "lan.yaml"), "n1/more.yaml")],
+    [
+      "a link that leaves through another",
+      () => ({
+        ...link(".", "here"),
+        ...link(`here/../${basename(outside)}/note`, "note"),
+        [`${basename(outside)}/note`]: "harmless\n",
+        ...copying("note"),
+      }),
+    ],
+  ])("is not shown for %s", async (_, files) => {
+    const { code, stdout, stderr, page } = await review(files(), "--allow-guarded");
+    expect(code).toBe(64);
+    expect(page).toContain("not among the files of the repository");
+    expect(stdout + stderr + page).not.toContain(TEXT);
+  });
+
+  it.each([
+    ["change file", copying("merged/note")],
+    ["fleet file", { "pointsman.yaml": FLEET.replace("netplan: n1", "netplan: merged") }],
+  ])("is not shown if the %s names it through a link that was merged before", async (_, files) => {
+    mergeLink();
+    const { code, page } = await review(files, "--allow-guarded");
+    expect(code).toBe(64);
+    expect(page).toContain("not among the files of the repository");
+  });
+
+  it("stops no review that does not read it, and no link inside the repository does", async () => {
+    mergeLink();
+    link("note", "linked");
+    link("/dev/null", "masked");
+    const { code, page } = await review({ note: `${TEXT}\n`, ...copying("linked") }, "--allow-guarded");
+    expect(code).toBe(0);
+    expect(page).toContain(TEXT);
   });
 });

@@ -6,6 +6,7 @@ import {
   FLEET_FILE,
   type FleetSource,
   findCommit,
+  listConfigFiles,
   listSourceFiles,
   loadSnapshot,
   namePlace,
@@ -18,6 +19,7 @@ import { listNewChangeFiles } from "../plan/change-files.js";
 import { nixOf } from "../plan/change-option.js";
 import type { PlanOptions } from "../plan/plan-options.js";
 import { openFleets, type ReviewedFleets } from "./open-fleets.js";
+import { listChangedPaths, refuseOutside } from "./refuse-outside.js";
 import { checkOnly, failedPart, isIdle, planPart, type ReviewPart } from "./review-part.js";
 
 /** The options of `review`. */
@@ -68,11 +70,14 @@ export async function review(base: string, options: ReviewOptions, context: Comm
   const revision = base.startsWith("git:") ? base : `git:${base}`;
   try {
     orFail(openTree(file, revision));
-    const commit = `git:${findCommit(file, revision)?.slice(0, 12)}`;
+    const id = `${findCommit(file, revision)?.slice(0, 12)}`;
+    const [commit, folder] = [`git:${id}`, dirname(file)];
+    refuseOutside(folder, listChangedPaths(folder, id));
     const fleets = openFleets(options.fleet, commit);
-    const found = listNewChangeFiles(file, commit, dirname(file)).map(({ change }) => change);
+    const found = listNewChangeFiles(file, commit, folder).map(({ change }) => change);
+    refuseOutside(folder, [...listConfigFiles(file, null), ...found.flatMap(listSourceFiles)]);
     const changes = distinctBy([...(options.change ?? []), ...found], realPlace);
-    const { from = commit, to = dirname(file) } = options;
+    const { from = commit, to = folder } = options;
     return await planInOrder({ fleets, from, to, options, context }, changes);
   } catch (error) {
     return { fleets: null, parts: [failedPart(null, error)], unplanned: [] };
