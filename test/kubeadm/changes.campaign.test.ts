@@ -87,7 +87,9 @@ afterAll(async () => {
 
 async function plan({ entry, resets }: Change): Promise<void> {
   site.write("change.yaml", `version: 1\nchanges:\n  - { ${entry} }\n`);
-  expect(await site.sh("pointsman plan --change change.yaml -o plan.json")).not.toContain("Manual steps");
+  expect(await site.sh("pointsman plan --change change.yaml -o plan.json --state ../state")).not.toContain(
+    "Manual steps",
+  );
   if (resets) expect(site.read("plan.json")).toContain('"masquerade-reset"');
 }
 

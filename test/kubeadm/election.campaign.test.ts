@@ -31,7 +31,7 @@ async function plan(entry: string): Promise<void> {
   await site.awaitHealthy();
   await site.init();
   site.write("change.yaml", `version: 1\nchanges:\n  - { ${entry} }\n`);
-  await site.sh("pointsman plan --change change.yaml -o plan.json");
+  await site.sh("pointsman plan --change change.yaml -o plan.json --state ../state");
 }
 
 /** A kubelet reports its address every 10 s, and a run may end sooner. */

@@ -96,7 +96,7 @@ function useCluster(backend: Backend): void {
 
 function plan(entry: string, code = 0, options = ""): Promise<string> {
   site.write("change.yaml", `version: 1\nchanges:\n  - { ${entry} }\n`);
-  return site.sh(`pointsman plan --change change.yaml -o plan.json ${options} 2>&1`, code);
+  return site.sh(`pointsman plan --change change.yaml -o plan.json --state ../state ${options} 2>&1`, code);
 }
 
 /** Everything in which a change or its rollback must show. */

@@ -52,9 +52,9 @@ describe("A kubeadm cluster gets a new IPv6 prefix, and gives it back", () => {
       for (const { entry, from, to } of options.isExposed ? [PREFIX, VIP] : [PREFIX]) {
         await site.init();
         site.write("change.yaml", `version: 1\nchanges:\n  - { ${entry} }\n`);
-        expect(await site.sh("pointsman plan --change change.yaml -o plan.json")).not.toContain(
-          "Manual steps",
-        );
+        expect(
+          await site.sh("pointsman plan --change change.yaml -o plan.json --state ../state"),
+        ).not.toContain("Manual steps");
         await expectNoOutage(site, options, `pointsman apply plan.json --guarded ${RUN} --log-watch 0`, 0);
         expect.soft(await readState(site)).toBe(before.replaceAll(from, to));
         await expectNoOutage(site, options, `pointsman rollback ${RUN}`, 0);

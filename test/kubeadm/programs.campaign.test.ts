@@ -80,7 +80,7 @@ const ADVICE: Readonly<Record<string, (text: string) => Promise<unknown>>> = {
 /** Follows the advice, each once, for as long as the plan is refused. */
 async function plan(entry: string, advice = Object.entries(ADVICE)): Promise<void> {
   const command = `echo '{ version: 1, changes: [{ ${entry} }] }' >change.yaml
-    pointsman plan --change change.yaml -o plan.json 2>&1`;
+    pointsman plan --change change.yaml -o plan.json --state ../state 2>&1`;
   const { code, stdout } = await site.attempt("operator", command);
   if (code === EXIT.done) return;
   const text = stdout.replace(/\s+/g, " ");

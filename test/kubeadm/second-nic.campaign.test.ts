@@ -52,7 +52,7 @@ it("each node passes a trial boot", async () => {
 
 function plan(entry: string): Promise<string> {
   site.write("change.yaml", `version: 1\nchanges:\n  - { ${entry.replace("NAME", findName())} }\n`);
-  return site.sh("pointsman plan --refresh --change change.yaml -o plan.json");
+  return site.sh("pointsman plan --refresh --change change.yaml -o plan.json --state ../state");
 }
 
 function findName(): string {

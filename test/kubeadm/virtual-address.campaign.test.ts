@@ -63,7 +63,9 @@ async function moveAndRollBack(entry: string, to: string, lost: object): Promise
   await site.init();
   const before = await readState();
   site.write("change.yaml", `version: 1\nchanges:\n  - { ${entry} }\n`);
-  expect(await site.sh("pointsman plan --change change.yaml -o plan.json")).not.toContain("Manual steps");
+  expect(await site.sh("pointsman plan --change change.yaml -o plan.json --state ../state")).not.toContain(
+    "Manual steps",
+  );
   expect.soft(await run("apply plan.json --guarded --log-watch 1")).toMatchObject(lost);
   const after = await readState();
   expect.soft(after).not.toContain(VIP);

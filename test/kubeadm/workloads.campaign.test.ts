@@ -41,7 +41,7 @@ async function measureDropping(match: string): Promise<readonly CellReading[]> {
 
 async function plan(change: object): Promise<void> {
   site.write("change.yaml", JSON.stringify({ version: 1, changes: [change] }));
-  await site.sh("pointsman plan --change change.yaml -o plan.json");
+  await site.sh("pointsman plan --change change.yaml -o plan.json --state ../state");
 }
 
 /** Does the work of a load balancer's controller. */
