@@ -40,7 +40,7 @@ describe("A copy of that cluster", () => {
     ["a new address of its control plane", "renumber: { cp1: 10.10.0.31 }", ""],
   ])("rehearses %s", async (_, change, option) => {
     site.write("change.yaml", `version: 1\nchanges:\n  - { ${change} }\n`);
-    await site.sh("pointsman plan --change change.yaml -o plan.json");
+    await site.sh("pointsman plan --change change.yaml -o plan.json --no-refresh");
     const rehearsal = await site.sh(
       `pointsman rehearse plan.json --systemd --fleet pointsman.yaml --json ${option}`,
     );
