@@ -63,6 +63,19 @@ const OF_SYSTEMD = "net.unix.max_dgram_qlen";
 const OF_RUNTIMES =
   /\.(?:ip_forward|(?:force_)?forwarding|accept_redirects|route_localnet|src_valid_mark|rp_filter)$/;
 
+/**
+ * What kube-proxy writes when it starts, by default and in IPVS mode (Kubernetes, pkg/proxy/conntrack/sysctls.go and
+ * pkg/proxy/ipvs/proxier.go). People also tune these by hand, so another value counts as typed.
+ */
+const OF_KUBE_PROXY: ReadonlyMap<string, string> = new Map([
+  ["net.netfilter.nf_conntrack_tcp_timeout_established", "86400"],
+  ["net.netfilter.nf_conntrack_tcp_timeout_close_wait", "3600"],
+  ["net.ipv4.vs.conntrack", "1"],
+  ["net.ipv4.vs.conn_reuse_mode", "0"],
+  ["net.ipv4.vs.expire_nodest_conn", "1"],
+  ["net.ipv4.vs.expire_quiescent_template", "1"],
+]);
+
 /** The answers of a host to `network` and to `network-at-boot`. */
 export interface BootAnswers {
   readonly now: string;
@@ -122,8 +135,8 @@ function isSetAtBoot(
   booted: Host | undefined,
   hasRuntime: boolean,
 ): boolean {
-  if (name === OF_SYSTEMD || (link !== "" && OF_DAEMONS.test(name)) || (hasRuntime && OF_RUNTIMES.test(name)))
-    return true;
+  if (name === OF_SYSTEMD || (link !== "" && OF_DAEMONS.test(name))) return true;
+  if (hasRuntime && (OF_RUNTIMES.test(name) || OF_KUBE_PROXY.get(name) === value)) return true;
   // ifupdown2 and NetworkManager turn IPv6 off on the ports of bridges and bonds.
   if (
     name.endsWith(".disable_ipv6") &&

@@ -65,3 +65,20 @@ it.each([
   const having = (value: number): string => answer({ sysctl: `net/ipv6/conf/${path}:${value}` });
   expect(judgeRuntime({ now: having(1), atBoot: having(0) }, boots, new Map())).toHaveLength(count);
 });
+
+it.each([
+  ["cni0", "netfilter/nf_conntrack_tcp_timeout_established", 86_400, 0],
+  ["cni0", "netfilter/nf_conntrack_tcp_timeout_close_wait", 3600, 0],
+  ["cni0", "ipv4/vs/expire_nodest_conn", 1, 0],
+  ["cni0", "netfilter/nf_conntrack_tcp_timeout_established", 600, 1],
+  ["br0", "netfilter/nf_conntrack_tcp_timeout_established", 86_400, 1],
+])(
+  "kube-proxy starts at each boot of a node, so with %s, of %s = %i a boot loses %i",
+  (name, path, value, count) => {
+    const link = `3: ${name}: <BROADCAST,MULTICAST,UP,LOWER_UP> mtu 1500 qdisc noqueue state UP`;
+    const now = answer({ link, sysctl: `net/${path}:${value}` });
+    expect(judgeRuntime({ now, atBoot: answer({ sysctl: `net/${path}:7` }) }, null, new Map())).toHaveLength(
+      count,
+    );
+  },
+);
