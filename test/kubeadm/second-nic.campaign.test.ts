@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, expect, it } from "vitest";
 import { EXIT } from "#output/terminal/index.js";
+import { HAS_NARROW_RULE } from "../builders/lab-login.js";
 import { KubeadmSite } from "./cluster.js";
 
 const HOUR = 3_600_000;
@@ -45,8 +46,11 @@ it("each node passes a trial boot", async () => {
   const readBoots = () =>
     Promise.all(site.nodes.map((node) => site.on(node, "cat /proc/sys/kernel/random/boot_id")));
   const before = await readBoots();
-  // The lab's pod network adds its masquerading rule from a unit, where no check can see it.
-  const accepted = site.nodes.map((node) => `--accept reboot-${node}-firewall`).join(" ");
+  // The lab's pod network adds its masquerading rule from a unit, where no check can see it. Only root can read netplan's files.
+  const unseen = HAS_NARROW_RULE ? ["firewall", "files"] : ["firewall"];
+  const accepted = site.nodes
+    .flatMap((node) => unseen.map((what) => `--accept reboot-${node}-${what}`))
+    .join(" ");
   await apply("hosts: role=node, routes: { add: [10.70.0.0/16 via 10.10.0.2] }", `--reboot all ${accepted}`);
   expect((await readBoots()).filter((id) => before.includes(id))).toEqual([]);
   expect(await site.kubectl("get nodes")).not.toContain("SchedulingDisabled");
