@@ -203,7 +203,6 @@ describe("A kubeadm cluster under load", { timeout: HOUR }, () => {
   it("finishes a renumbering although the controller is killed five times", async () => {
     const before = await readState();
     await plan(SUBNET);
-    await site.sh("rm -rf ../state");
     const phases = Array.from(JSON.parse(site.read("plan.json")).phases, (_, index) => index + 1);
     const random = { seed: SEED, numRuns: 5 };
     const [chosen = []] = await fc.sample(
@@ -236,9 +235,9 @@ describe("A kubeadm cluster under load", { timeout: HOUR }, () => {
   });
 });
 
-/** A script that kills a command some seconds after it has begun a phase. */
+/** A script that kills a command some seconds after it has begun a phase. The journals of earlier runs are older than the plan. */
 function killed(command: string, phase: number, seconds: number): string {
   return `${command} &
-    while kill -0 $! && ! grep -qs -e '-p${phase}"' ../state/*/runs/*/journal*; do sleep 0.2; done
+    while kill -0 $! && ! grep -qs -e '-p${phase}"' /dev/null $(find ../state -name 'journal*' -newer plan.json); do sleep 0.2; done
     sleep ${seconds}; kill -9 $!; wait $!`;
 }
