@@ -35,9 +35,9 @@ export function describeCheckout(fleetFile: string): string | null {
   return listEditedFiles(fleetFile)?.length === 0 ? commit : `${commit}-dirty`;
 }
 
-/** The tracked files in a fleet file's directory that differ from the last commit, from the repository's root; null if git cannot tell. */
-export function listEditedFiles(fleetFile: string): readonly string[] | null {
-  const words = ["diff", "--name-only", "-z", "HEAD", "--", "."];
+/** The tracked files in a fleet file's directory that differ from a commit, from the repository's root; null if git cannot tell. */
+export function listEditedFiles(fleetFile: string, commit = "HEAD"): readonly string[] | null {
+  const words = ["diff", "--name-only", "--no-relative", "-z", commit, "--", "."];
   const edits = attempt(() => ok(askGit(dirname(fleetFile), words)));
   return edits.ok && edits.value.isDone ? (edits.value.output.toString("utf8").match(/[^\0]+/g) ?? []) : null;
 }

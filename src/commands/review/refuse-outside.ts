@@ -1,15 +1,25 @@
 import { devNull } from "node:os";
-import { join, resolve } from "node:path";
+import { dirname, join, relative, resolve } from "node:path";
 import { isAmongFilesOf, resolveExisting } from "#disk/index.js";
 import { failure } from "#model/index.js";
 import { CommandFailure } from "#output/terminal/index.js";
-import { askGit } from "#workspace/index.js";
+import { askGit, listEditedFiles } from "#workspace/index.js";
 
-/** The files below a directory that differ from a commit. Only these can be links that a pull request has added. */
-export function listChangedPaths(folder: string, commit: string): readonly string[] {
-  const words = ["diff-index", "-z", "--name-only", "--relative", "--diff-filter=d", commit];
-  const names = askGit(folder, words).output.toString("utf8").split("\0");
-  return names.filter((name) => name !== "").map((name) => join(folder, name));
+/** The files beside and below a fleet file that differ from a commit. Only these can be links that a pull request has added. */
+export function listChangedPaths(fleetFile: string, commit: string): readonly string[] {
+  const names = listEditedFiles(fleetFile, commit);
+  if (names === null)
+    throw new CommandFailure(
+      failure("unreadable", "git could not list the changed files.", {
+        hint: "Run `git status` to see why.",
+      }),
+    );
+  const top = findTop(dirname(fleetFile));
+  return names.map((name) => relative(".", join(top, name)));
+}
+
+function findTop(folder: string): string {
+  return askGit(folder, ["rev-parse", "--show-toplevel"]).output.toString("utf8").slice(0, -1);
 }
 
 /**
@@ -19,7 +29,7 @@ export function listChangedPaths(folder: string, commit: string): readonly strin
  * @param folder any directory of the repository.
  */
 export function refuseOutside(folder: string, paths: readonly string[]): void {
-  const top = askGit(folder, ["rev-parse", "--show-toplevel"]).output.toString("utf8").slice(0, -1);
+  const top = findTop(folder);
   for (const path of paths) {
     const real = resolveExisting(resolve(path));
     if (real === devNull || isAmongFilesOf(top, real)) continue;

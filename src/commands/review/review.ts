@@ -72,7 +72,7 @@ export async function review(base: string, options: ReviewOptions, context: Comm
     orFail(openTree(file, revision));
     const id = `${findCommit(file, revision)?.slice(0, 12)}`;
     const [commit, folder] = [`git:${id}`, dirname(file)];
-    refuseOutside(folder, listChangedPaths(folder, id));
+    refuseOutside(folder, listChangedPaths(file, id));
     const fleets = openFleets(options.fleet, commit);
     const found = listNewChangeFiles(file, commit, folder).map(({ change }) => change);
     refuseOutside(folder, [...listConfigFiles(file, null), ...found.flatMap(listSourceFiles)]);
