@@ -85,11 +85,11 @@ export async function carryOut(
   const outcome = await work(ports)
     .finally(() => ended.abort())
     .catch(async (bug: unknown) => {
-      await webhook?.settle();
+      await webhook?.settle(surroundings.emit);
       throw bug;
     });
   if (endsWhole(statusOf(journal.entries())?.ended ?? null)) forgetTexts(folder);
-  await webhook?.settle();
+  await webhook?.settle(surroundings.emit);
   const read = outcome.kind === "done" ? readPlanOfRun(folder) : null;
   const workLeft = read === null ? [] : findWorkLeft(read.plan.caveats ?? [], read);
   const forOwners =

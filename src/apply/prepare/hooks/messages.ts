@@ -13,6 +13,7 @@ export const say = {
   hookRefused: (command: HookCommand, end: ProgramEnd): string => `\`${command[0]}\` ${describeEnd(end)}`,
   webhookFailed: (host: string, why: string): string =>
     `Could not post an update to the webhook at \`${host}\`: ${why}. The run was not affected.`,
+  webhookAwaited: (host: string): string => `the answer of the webhook at \`${host}\``,
   webhookLate: (): string => "no answer by the end of the run",
   runBegan: (run: string): string => `Run ${run} has started.`,
   runResumed: (run: string): string => `Run ${run} is being resumed or rolled back.`,

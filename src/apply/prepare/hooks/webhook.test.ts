@@ -148,6 +148,19 @@ describe("A webhook", () => {
     expect(JSON.stringify(bodies)).not.toMatch(/phase [23]/);
   });
 
+  it.each([
+    ["hangs", false, 120],
+    ["answers", true, 3_600_000],
+  ])("that %s is named in a progress line only if the run has to wait", async (_, answers, graceMs) => {
+    if (!answers) respond = () => undefined;
+    const hook = webhook(undefined, 3_600_000, graceMs);
+    const waits: RunEvent[] = [];
+    hook.tell(END);
+    await hook.settle((wait) => waits.push(wait));
+    const named = { kind: "waiting", for: `the answer of the webhook at \`127.0.0.1:${port()}\`` };
+    expect(waits).toMatchObject(answers ? [] : [named]);
+  });
+
   it("of Slack receives waiting milestones in one message, and no reasons", async () => {
     const hook = webhook(`slack+http://127.0.0.1:${port()}/`);
     hook.tell(event({ kind: "resume", by: "me" }));

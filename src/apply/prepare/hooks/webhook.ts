@@ -19,6 +19,8 @@ export interface WebhookOptions extends NoticedRun {
 const TRIES = 2;
 /** Enough for both tries of the outcome, if the first waits for a lost DNS reply. */
 const GRACE_MS = 12_000;
+/** A wait is shown once this share of the grace has passed, so that a quick receiver adds no line to the log. */
+const QUIET_SHARE = 1 / 12;
 const TOO_MANY_REQUESTS = 429;
 
 /** Posts the milestones of a run, in order and in the background. Failures go to `onFailure` and stop nothing. */
@@ -48,13 +50,20 @@ export class Webhook {
   }
 
   /** Waits briefly for the queue, and gives up the rest. If the receiver is behind, the run's outcome overtakes older notices. */
-  async settle(): Promise<void> {
+  async settle(emit?: (event: RunEvent) => void): Promise<void> {
     const { graceMs = GRACE_MS } = this.#options;
     // The journal has no end, as after a full disk.
     if (this.#renewal !== undefined) this.#add(noticeOfEnd("unknown", this.#options));
     clearInterval(this.#renewal);
+    const quietMs = graceMs * QUIET_SHARE;
+    const wait = {
+      for: say.webhookAwaited(this.#host()),
+      secondsLeft: Math.round((graceMs - quietMs) / 1000),
+    };
+    const announcement = setTimeout(() => emit?.({ kind: "waiting", ...wait }), quietMs);
     await this.#waitThenKeep(graceMs / 2, 1);
     await this.#waitThenKeep(graceMs / 2, 0);
+    clearTimeout(announcement);
   }
 
   #add(notice: Notice): void {
@@ -87,10 +96,13 @@ export class Webhook {
     this.#sending = this.#drain(this.#stop.signal);
   }
 
-  /** Names only the host, because the path is often the password. */
   #fail(): void {
-    const host = parseWebhook(this.#options.url)?.url.host ?? "an invalid URL";
-    this.#options.onFailure(say.webhookFailed(host, this.#why ?? say.webhookLate()));
+    this.#options.onFailure(say.webhookFailed(this.#host(), this.#why ?? say.webhookLate()));
     this.#why = null;
+  }
+
+  /** Messages name only the host, because the path is often the password. */
+  #host(): string {
+    return parseWebhook(this.#options.url)?.url.host ?? "an invalid URL";
   }
 }
