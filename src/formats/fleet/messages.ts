@@ -9,7 +9,7 @@ import { type Invariant, issuesOf } from "#model/index.js";
 
 /** Expected values, worded for the sentence `Expected ..., found ...`. */
 export const EXPECTED = {
-  name: "a name of letters, digits, `-`, `_` and `.` with at least one letter",
+  name: "a name of at most 63 letters, digits, `-`, `_` and `.` that has a letter, and starts with a letter or digit",
   ...EXPECTED_VALUES,
   version: "a version of numbers and dots such as `252` or `24.11`",
   clusterNetworks: "a network without host bits, or one of each family, such as `10.42.0.0/16,fd00:42::/56`",

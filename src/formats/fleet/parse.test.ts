@@ -332,7 +332,7 @@ describe("A mistake in a fleet file", () => {
       name: "a host's name that is an address",
       text: "version: 1\nname: home\nhosts:\n  10.0.0.1: {}\n",
       expected: [
-        "pointsman.yaml:4:3: fleet/wrong-value: Invalid key `10.0.0.1`: expected a name of letters, digits, `-`, `_` and `.` with at least one letter. Write it like `hosts: { n1: { ssh: root@n1 } }`.",
+        "pointsman.yaml:4:3: fleet/wrong-value: Invalid key `10.0.0.1`: expected a name of at most 63 letters, digits, `-`, `_` and `.` that has a letter, and starts with a letter or digit. Write it like `hosts: { n1: { ssh: root@n1 } }`.",
       ],
     },
     {
