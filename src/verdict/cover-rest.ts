@@ -20,7 +20,8 @@ import { findStrandedIpv6, findUnequippedHosts, type Guarding, guardChange } fro
 import { isKnownWork, listOtherFlags } from "./known-work.js";
 import { UNMODELLED_FILE, weighLooseFiles } from "./loose-files.js";
 import { describeMissingTool, findMissingTools } from "./missing-tools.js";
-import { listWaived } from "./objection.js";
+import { listStanding, listWaived } from "./objection.js";
+import { TO_ORDER, TO_TARGET } from "./objections.js";
 import { planGuarded } from "./plan-guarded.js";
 import { type DecidedChange, hasFile, type VerdictRequest } from "./request.js";
 import { reviewChange } from "./review-change.js";
@@ -93,8 +94,12 @@ export function changesPools(ends: OpenedChange): boolean {
 }
 
 /** Whether the operator asks for guarded steps, by the option or in a change file, and so takes on what Pointsman cannot tell. */
-function isAskedFor({ request, isWorkRequested, editsRules, outcome }: SearchedChange): boolean {
-  return request.guarded === true || isWorkRequested || (editsRules && hasFile(outcome));
+function isAskedFor(whole: SearchedChange): boolean {
+  const { request, isWorkRequested, editsRules, outcome } = whole;
+  if (request.guarded === true) return true;
+  const unseen = [...TO_TARGET, ...TO_ORDER].filter(({ escapesGates }) => escapesGates);
+  if (listStanding(whole).some(({ row }) => unseen.some(({ name }) => name === row))) return false;
+  return isWorkRequested || (editsRules && hasFile(outcome));
 }
 
 /**

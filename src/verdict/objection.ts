@@ -25,6 +25,8 @@ export type ObjectionRow<Change> = {
   readonly name: string;
   /** `--accept` takes its names. */
   readonly isCheck?: true;
+  /** No gate would notice the harm. So only `--guarded` takes the risk, and no entry of a change file does. */
+  readonly escapesGates?: true;
 } & (
   | { readonly leadsTo: "refused"; readonly find: (change: Change) => Found<AdverseOutcome> }
   | { readonly leadsTo: "unknown" | "guardable"; readonly find: (change: Change) => Found<UnknownOutcome> }

@@ -170,6 +170,7 @@ export const TO_TARGET: readonly ObjectionRow<CheckedEnds>[] = [
   {
     name: "unlisted-guests",
     leadsTo: "unknown",
+    escapesGates: true,
     find: ({ before, after }) => findUnlistedGuests(before, after),
   },
   /** @objection `unknown-nic`: A file may rename a NIC. Match the NIC by its MAC address, and list that in `macs`. */

@@ -67,11 +67,9 @@ export function applyLinks(
   const subjects = new Map<HostAim, LinkName>();
   for (const aim of aims) {
     const draft: LinkDraft = { aim, source, edits: [], issues: [] };
-    const isBlind = mayCutOffGuests(aim, request);
     const subject = draftRequest(granting, draft, request);
     if (writeLinks(granting, draft) && subject !== null) subjects.set(aim, subject);
-    if (aim.linkEdits.length > 0 && aim.device === null && !isBlind)
-      requestWork(granting, aim.host, { source });
+    if (aim.linkEdits.length > 0 && aim.device === null) requestWork(granting, aim.host, { source });
   }
   return { ...granting, aims: [...subjects.keys()], subjects };
 }
@@ -80,12 +78,6 @@ export function applyLinks(
 function isInVlan(granting: Granting, aim: HostAim, id: number): boolean {
   const sockets = indexSockets(granting.fleet.segments);
   return findNearLinks(granting, aim).every((link) => sockets.get(`${aim.host.id} ${link}`)?.vlan === id);
-}
-
-/** Files do not list guests, and no gate would miss them. So such a change is not guarded unless the operator asks for that. */
-function mayCutOffGuests({ live, host, booted }: HostAim, request: LinkRequest): boolean {
-  const isBridge = request.kind === "remove" && linkOf(booted, request.name)?.type.kind === "bridge";
-  return isBridge && live === null && (host.role === "hypervisor" || host.os === "proxmox");
 }
 
 /** Defines a NIC that is about to get its first setting. */
