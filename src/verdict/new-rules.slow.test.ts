@@ -39,10 +39,12 @@ const BOTH = `${PING}[IPSET management]\n10.1.0.0/24\n10.2.0.0/24\n`;
 const SSH = { from: "desk", to: "10.1.0.2", port: { number: 22 } };
 
 describe("SSH to a node of Proxmox VE", () => {
-  it("is lost when the operator leaves the network that the daemon cached, and loading new rules first is not advised", () => {
+  it("is lost when the operator leaves the network that the daemon cached, and the advice names the set", () => {
     const { outcome, caveats } = move(["pve", "desk", "nas"], OPERATOR, PING);
     expect(outcome).toMatchObject({ kind: "refused", broken: [SSH] });
-    expect(caveats.map(({ message }) => message).join()).toContain("SSH from `desk` to `10.1.0.2`");
+    expect(caveats.filter(({ kind }) => kind === "rules").at(-1)?.message).toMatch(
+      /^On `pve`, `local_network` stays the old network .* `\[IPSET management\]`/,
+    );
   });
 
   it("is lost at the daemon's next start when the node alone moves", () => {
@@ -54,7 +56,10 @@ describe("SSH to a node of Proxmox VE", () => {
   });
 
   it("is kept where `management` has both networks", () => {
-    expect(move(["pve", "desk", "nas"], OPERATOR, BOTH).outcome.kind).toBe("proved");
+    const { outcome, caveats } = move(["pve", "desk", "nas"], OPERATOR, BOTH);
+    expect(outcome.kind).toBe("proved");
+    expect(caveats.filter(({ kind, notCovered }) => kind === "rules" && notCovered)).toEqual([]);
+    expect(caveats.map(({ message }) => message).join()).not.toContain("[IPSET management]");
   });
 
   it("may break if an invariant allows it", () => {

@@ -144,7 +144,11 @@ it("names a rule with an IPv6 address that a change removes", () => {
     "ip6tables -A FORWARD -s fd00::/64 -j ACCEPT",
   ]);
   expect(review(dualStack(files), dualStack(files, "fd00::7")).listCaveats(false)).toMatchObject([
-    { message: expect.stringContaining("`fd00::2` of `a` (new: `fd00::7`). The rule is not updated.") },
+    {
+      message: expect.stringContaining(
+        "`fd00::2` of `a` (new: `fd00::7`). The current rules do not cover the new address.",
+      ),
+    },
   ]);
 });
 

@@ -5,6 +5,7 @@ import { type FileReader, type Network, nodeAddressOf } from "#simulate/boot/ind
 import { byHosts } from "./by-hosts.js";
 import { type ClosedPort, findClosed, findNewlyClosed } from "./closed-ports.js";
 import { findOpenPins, replacePins, widenPins } from "./edit-pins.js";
+import { widenManagement } from "./local-network.js";
 import { say } from "./messages.js";
 import { addSources, removeSources } from "./move-sources.js";
 import { findAllMoves } from "./moves.js";
@@ -29,7 +30,7 @@ export function editRules(
   read: FileReader,
 ): { readonly first: RuleEdits; readonly all: RuleEdits } {
   const moving = { network: before, renumbering: findAllMoves(before.snapshot, after.snapshot) };
-  const widened = widenPins(openRuleFiles(before, tree, read), moving);
+  const widened = widenManagement(widenPins(openRuleFiles(before, tree, read), moving), moving);
   const added = addSources(widened, moving.renumbering);
   const opened = openPorts(added, before, after);
   const removed = removeSources(opened.files, moving.renumbering, after.snapshot);

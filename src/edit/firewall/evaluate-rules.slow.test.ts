@@ -241,7 +241,7 @@ describe("Between snapshots", () => {
     const { stdout } = await between(old, Object.fromEntries(young), STATES);
 
     const rest =
-      "on `h1` uses an address that the change removes: `10.0.0.2` of `h2` (new: `10.0.0.7`). The rule is not updated.";
+      "on `h1` uses an address that the change removes: `10.0.0.2` of `h2` (new: `10.0.0.7`). The current rules do not cover the new address.";
     expect(stdout).toMatch(
       wrapped(
         [

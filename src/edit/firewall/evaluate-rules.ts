@@ -13,6 +13,7 @@ import { byHosts } from "./by-hosts.js";
 import { runOwnCommands } from "./commanded-rules.js";
 import { withCopiedRules, withoutStaleRules } from "./copied-rules.js";
 import { findRuleDifferences, type RuleDifference } from "./differences.js";
+import { findMovedNodes } from "./local-network.js";
 import { say } from "./messages.js";
 import { findAllMoves } from "./moves.js";
 import { findFollowers, findPins, namesNoHost } from "./pins.js";
@@ -63,7 +64,10 @@ export function evaluateRules(given: PlannedChange): EvaluatedRules {
       ...byHosts(change.isGuarded ? [] : differences, ({ kind, text }) => `${kind} ${text}`).map((group) =>
         asCaveat(say.differs(...group)),
       ),
-      ...(hasOtherRules ? advise(change, differences, isRefused).map(asCaveat) : []),
+      ...(hasOtherRules
+        ? (adviseOnNodes(change, differences) ?? advise(change, differences, isRefused))
+        : []
+      ).map(asCaveat),
     ],
   };
 }
@@ -172,6 +176,15 @@ function buildLoad(
     isOfFiles
       ? withRulesOf(network, files, findRuledHosts(before, after))
       : { ...network, snapshot: keepFilters(end.snapshot, network.snapshot) };
+}
+
+/** Rules that differ only because a node's network does are in no file, so they cannot be loaded first. */
+function adviseOnNodes(
+  change: NetworkEnds,
+  differences: readonly RuleDifference[],
+): readonly string[] | null {
+  const moved = differences.some(({ isOfFiles }) => isOfFiles) ? [] : findMovedNodes(change);
+  return moved.length > 0 ? [say.localNetwork(moved)] : null;
 }
 
 /** The advice plans the change up to twice more. */

@@ -19,7 +19,7 @@ export const say = {
   unfollowed: (hosts: readonly string[]): string =>
     `What \`activate\` does to the firewall rules of ${fewQuoted(hosts)} is not simulated, so only the gate tests it. Plain commands of ufw, iptables and firewall-cmd are, and so are rule files.`,
   pin: (hosts: readonly HostId[], { rule, moves, open }: RulePin, source: Source): string =>
-    `${place(source)}: \`${rule.text}\` in \`${rule.within}\` on ${names(hosts)} uses an address that the change removes: ${few([...new Set(open.length > 0 ? open : moves)].map(moved))}. ${open.length > 0 ? "The rule is not updated." : "The new address is covered too. Remove the old one afterwards."}`,
+    `${place(source)}: \`${rule.text}\` in \`${rule.within}\` on ${names(hosts)} uses an address that the change removes: ${few([...new Set(open.length > 0 ? open : moves)].map(moved))}. ${describeCover(open)}`,
   morePins: (count: number): string => `${count} more rules use an address that the change removes.`,
   followers: (owners: readonly string[]): string =>
     `Rules managed by ${owners.join(", ")} also use old addresses, until that software regenerates them.`,
@@ -50,6 +50,8 @@ export const say = {
     `The new rules ${isUnread ? "were not understood, and may close SSH or a cluster port" : "are not known to drop any traffic that works now"}. Unless a guarded plan loads the rules, load them ${how}.`,
   first: (how: string, isEdited: boolean): string =>
     `A safe plan exists if you load the new firewall rules first. Deploy them without the rest of the change${isEdited ? ` (${FIRST})` : ""}, load them ${how}, ${AGAIN}.`,
+  localNetwork: (hosts: readonly HostId[]): string =>
+    `On ${names(hosts)}, \`local_network\` stays the old network until the firewall of Proxmox VE restarts, and is then only the new one. First allow both networks in \`cluster.fw\`: in \`[IPSET management]\`, beside your own rules that name \`local_network\`, and in an \`OUT\` rule if \`policy_out\` blocks. Then ${AGAIN}.`,
   notEnough: "No plan was found with the new rules loaded first, either.",
   notFirst: (flows: readonly string[]): string =>
     `The new rules cannot be loaded first, because they block flows that work now: ${few(flows)}. During the change, the rules must allow both old and new traffic.`,
@@ -67,6 +69,14 @@ export const say = {
   left: (hosts: readonly HostId[], { rule }: RulePin, source: Source): string =>
     `${place(source)}: \`${rule.text}\` on ${names(hosts)} uses an old address and was not edited. Update it yourself.`,
 } as const;
+
+/** The change may well edit the rule, but it runs under the current one. */
+function describeCover(open: RulePin["open"]): string {
+  if (open.length === 0) return "The new address is covered too. Remove the old one afterwards.";
+  return open.some(({ to }) => to !== null)
+    ? "The current rules do not cover the new address."
+    : "The rule is not updated.";
+}
 
 function moved({ host, from, to }: MovedAddress): string {
   return `\`${formatIp(from)}\` of \`${host}\`${to === null ? "" : ` (new: \`${formatIp(to)}\`)`}`;

@@ -26,11 +26,12 @@ function viewsOf(host: Host, { moves }: MovedAddresses): readonly Host[] {
 
 function findPinsIn(host: Host, renumbering: MovedAddresses): readonly RulePin[] {
   const rules = [...listRules(host, null)];
+  const spelled = rules.map((rule) => withMembers(rule, rules));
   return rules.flatMap((rule) => {
     const left = rule.named.map((spans) => leaving(spans, renumbering));
     if (left.every(({ length }) => length === 0)) return [];
     const shape = shapeOf(rule);
-    const alike = rules.filter((other) => other.within === rule.within && shapeOf(other) === shape);
+    const alike = spelled.filter((other) => other.within === rule.within && shapeOf(other) === shape);
     const isNamed = ({ to }: MovedAddress, at: number): boolean =>
       alike.some(({ named }) =>
         named.every((spans, index) =>
@@ -40,6 +41,16 @@ function findPinsIn(host: Host, renumbering: MovedAddresses): readonly RulePin[]
     const open = left.flatMap((moves, at) => moves.filter((move) => !isNamed(move, at)));
     return [{ host: host.id, rule, moves: [...new Set(left.flat())], open }];
   });
+}
+
+/** A rule whose only test of an address is an ipset, as if it listed the members. A set with exceptions is left alone. */
+function withMembers(rule: HeldRule, rules: readonly HeldRule[]): HeldRule {
+  const [test, set, side] = /-m set --match-set (\S+) (src|dst)(?= )/.exec(rule.text) ?? [];
+  if (test === undefined || rule.named.length > 0) return rule;
+  const members = rules.filter(({ within }) => within === `ipset ${set}`);
+  if (members.some(({ text }) => /,| nomatch$/.test(text))) return rule;
+  const text = rule.text.replace(test, side === "src" ? "-s" : "-d");
+  return { ...rule, text, named: [members.flatMap(({ named }) => named.flat())] };
 }
 
 /** Whether no host remains at the addresses in a rule. A network that one host leaves may be meant for the others. */

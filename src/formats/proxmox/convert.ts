@@ -12,7 +12,7 @@ import { HOST_WORD, type Source } from "#model/index.js";
 import { IPV4 } from "#model/ip/index.js";
 import { addressTests, type ProxmoxScope } from "./addresses.js";
 import type { ProxmoxBackend } from "./backend.js";
-import type { FirewallDocument } from "./parse.js";
+import type { FirewallDocument, ProxmoxLine } from "./parse.js";
 import { addRules, linkTest, type RuleDirection, targetOf } from "./rules.js";
 
 const WAYS = [
@@ -22,6 +22,12 @@ const WAYS = [
 
 /** The chains of nftables apply in addition to those of iptables. */
 const NFT_TABLE = "proxmox_firewall";
+
+/** The TCP ports that the built-in rules open between the nodes: SSH, the consoles and the web interface. */
+export const MANAGEMENT_PORTS = "22,3128,5900:5999,8006";
+
+/** No line of a file has these rules, so a message that quotes one must show what decides it. */
+const BUILT_IN = '-m comment --comment "built in: local_network, +management"';
 
 /** A node's own rules, then the cluster's, then the management rules, then the policy; PVE/Firewall.pm, enable_host_firewall. */
 export function convertNode(scope: ProxmoxScope, node: FirewallDocument, source: Source): void {
@@ -107,13 +113,15 @@ function dropBlacklist(way: RuleDirection, source: Source): void {
     way.chain.add(source, ...combine(addressTests(way, "-s", "+dc/blacklist"), "-j DROP"));
 }
 
+/** Before a policy that accepts, these rules would decide nothing, and only seem to depend on the node's network. */
 function allowManagement(way: RuleDirection, source: Source): void {
+  if (policyOf(way, way.cluster, source).text === "accept") return;
   const tests =
     way.direction === "in"
-      ? combine(addressTests(way, "-s", "+management"), "-p tcp --dport 22,3128,5900:5999,8006,60000:60050")
-      : combine(addressTests(way, "-d", "local_network"), "-p tcp --dport 22,3128,5900:5999,8006");
+      ? combine(addressTests(way, "-s", "+management"), `-p tcp --dport ${MANAGEMENT_PORTS},60000:60050`)
+      : combine(addressTests(way, "-d", "local_network"), `-p tcp --dport ${MANAGEMENT_PORTS}`);
   const corosync = `-p udp --dport 5404:5412 ${unreadTest(UNREAD_LABEL.corosync)}`;
-  way.chain.add(source, ...combine([...tests, corosync], "-j RETURN"));
+  way.chain.add(source, ...combine([...combine(tests, BUILT_IN), corosync], "-j RETURN"));
 }
 
 /**
@@ -127,7 +135,12 @@ function addNftDefaults(way: RuleDirection, { options }: FirewallDocument, sourc
   if (way.direction === "out") return;
   chain.add(
     source,
-    ...combine(addressTests(way, "-s", "+management"), "-p tcp --dport 22,3128,5900:5999,8006 -j RETURN"),
+    ...combine(
+      addressTests(way, "-s", "+management"),
+      `-p tcp --dport ${MANAGEMENT_PORTS}`,
+      BUILT_IN,
+      "-j RETURN",
+    ),
     "-p udp --dport 5405:5412 -j RETURN",
     "-p udp --dport 135,137:139,445 -j REJECT",
     "-p tcp --dport 135,139,445 -j REJECT",
@@ -142,12 +155,13 @@ function addNftDefaults(way: RuleDirection, { options }: FirewallDocument, sourc
     );
 }
 
-function addPolicy(way: RuleDirection, { options }: FirewallDocument, otherwise: Source): void {
-  const { chain, direction, family } = way;
-  const { text, source } = options.get(`policy_${direction}`) ?? {
-    text: direction === "in" ? "drop" : "accept",
-    source: otherwise,
-  };
+function policyOf({ direction }: RuleDirection, { options }: FirewallDocument, source: Source): ProxmoxLine {
+  return options.get(`policy_${direction}`) ?? { text: direction === "in" ? "drop" : "accept", source };
+}
+
+function addPolicy(way: RuleDirection, document: FirewallDocument, otherwise: Source): void {
+  const { chain, family } = way;
+  const { text, source } = policyOf(way, document, otherwise);
   const errors = family === IPV4 ? ["3/4", "11"] : ["1", "2", "3"];
   chain.add(source, ...combine(icmpTests(family, ...errors), "-j RETURN"), targetOf(way, text));
 }

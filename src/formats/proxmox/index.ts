@@ -5,4 +5,6 @@
  * Not for: the node's links (`ifupdown`), SDN firewalls, logging.
  * Law: a line that is not understood keeps its position, as a rule with an unknown effect.
  */
+
+export { MANAGEMENT_PORTS } from "./convert.js";
 export { PROXMOX_FORMAT } from "./format.js";
