@@ -138,10 +138,13 @@ function describeStored({ release, folder, read, run }: Archive): void {
   const plans = readdirSync(join(folder, "plans")).map((name) => join("..", "plans", name));
 
   it.each(plans)("the plan %s, which must be made again before it is proved or applied", async (plan) => {
-    for (const args of [["show"], ["show", "--runbook"], ["report", "--plan"]]) {
-      const { code, stderr } = await run([...args, plan], "fleet");
+    for (const args of [["show"], ["show", "--runbook"]]) {
+      const { code, stdout, stderr } = await run([...args, plan], "fleet");
       expect(code, stderr).toBe(0);
+      expect(stdout).toContain(`made by Pointsman ${release}`);
+      expect(stdout).not.toContain("Next:   pointsman apply");
     }
+    expect(await run(["report", "--plan", plan], "fleet")).toMatchObject({ code: 0 });
     for (const args of [["prove"], ["apply", "--yes"]])
       expect(await run([...args, plan], "fleet")).toMatchObject({
         code: 7,

@@ -15,13 +15,14 @@ import {
   viewPlan,
 } from "#output/results/index.js";
 import {
+  describeOlder,
   lastingStepsOf,
   type PlanFile,
   type PlannedText,
   parsePlanFile,
   renderPlanFile,
 } from "#plan/file/index.js";
-import { readGuardedTexts, readPlannedTexts } from "#workspace/index.js";
+import { readGuardedTexts, readPackageVersion, readPlannedTexts } from "#workspace/index.js";
 
 /** A runbook and the warning at its top. */
 export interface Runbook {
@@ -40,12 +41,13 @@ export function buildRunbook(plan: PlanFile, fleetFile: string): string {
 /** The same, but also returns the warning separately. */
 export function buildWarnedRunbook(plan: PlanFile, fleetFile: string, options: RunbookOptions = {}): Runbook {
   const stored = renderPlanFile(plan);
-  const read = need(parsePlanFile(stored, ""));
+  const read = need(parsePlanFile(stored, "", readPackageVersion()));
   const { before, after } = read;
   const ready = replayWhole(read, stored);
   const found = readPlannedTexts(plan, fleetFile, before);
   const files = listFiles(plan, found.ok ? found.value : [], readGuardedTexts(plan, fleetFile, before).texts);
-  const warning = found.ok ? describeStaleFiles(found.value) : `${NO_TEXTS} ${found.error.message}`;
+  const ofFiles = found.ok ? describeStaleFiles(found.value) : `${NO_TEXTS} ${found.error.message}`;
+  const warning = [describeOlder(read), ofFiles].filter(Boolean).join(" ") || null;
   const text = renderRunbook(viewPlan(read.plan, ready), {
     program: probeInRunbook(buildRunbookProgram(ready, options), ready),
     hostProgramSha256: readHostProgram().sha256,

@@ -1,7 +1,7 @@
 import type { Command } from "commander";
-import { viewPlan } from "#output/results/index.js";
+import { viewPlan, wrap } from "#output/results/index.js";
 import { type CommandContext, EXIT, orFail, seeEntries } from "#output/terminal/index.js";
-import { replayPlan, streamPlanFile } from "#plan/file/index.js";
+import { describeOlder, replayPlan, streamPlanFile } from "#plan/file/index.js";
 import { loadPlan, locateEnds, readPlannedTexts } from "#workspace/index.js";
 import { buildWarnedRunbook } from "../plan/build-runbook.js";
 import { describeNext, printPlan } from "../plan/print-plan.js";
@@ -44,10 +44,13 @@ async function runShow(path: string, options: ShowOptions, context: CommandConte
   else {
     const view = viewPlan(plan, replayPlan(read));
     const readTexts = () => readPlannedTexts(plan, fleet ?? locateEnds(plan, null).fleetFile, read.before);
-    const next = read.isIntact
-      ? describeNext(view, { output: path, ...(fleet && { fleet }) }, context)
-      : null;
-    await printPlan(view, { isVerbose: options.verbose === true, readTexts }, next, context);
+    const older = describeOlder(read);
+    const next =
+      older === null
+        ? describeNext(view, { output: path, ...(fleet && { fleet }) }, context)
+        : wrap(older, context.style);
+    const details = { isVerbose: options.verbose === true, readTexts };
+    await printPlan(view, details, read.isIntact ? next : null, context);
   }
   if (read.isIntact) return;
   context.note(

@@ -85,7 +85,7 @@ export { flowsOfPhase, provesIpv6 } from "./stored-matrices.js";
 export { findUntrueSwitchStep } from "./switch-steps.js";
 export { findUntrueMark } from "./temporary-setting-marks.js";
 export type { Told } from "./told.js";
-export { requireCurrent } from "./upgrade.js";
+export { describeOlder, requireCurrent } from "./upgrade.js";
 export { listAccepted, type Waiver } from "./waivers.js";
 export { buildPlanFile, type PlanContext } from "./write.js";
 export { listWritten } from "./written-files.js";

@@ -44,6 +44,12 @@ export function requireCurrent<Read extends UpgradedPlan>(read: Read, path: stri
   return read.olderRelease === undefined ? ok(read) : err(say.olderPlan(path, read.olderRelease));
 }
 
+/** The same refusal as advice, for a command that only shows the plan; null for a plan of this release. */
+export function describeOlder(read: UpgradedPlan): string | null {
+  const current = requireCurrent(read, "");
+  return current.ok ? null : `${current.error.message} ${current.error.hint}`;
+}
+
 /** Says to upgrade if a later release wrote this JSON, which this one cannot read; otherwise null. */
 export function refuseNewer(json: unknown, path: string, release: string): Failure | null {
   const writer = writerSchema.safeParse(json).data?.tool.version;
