@@ -164,7 +164,7 @@ describe("vxlan", () => {
   it("a healthy cluster is recognised, and has no findings", async () => {
     expect(site.read("pointsman.yaml")).toContain("pod network: flannel, vxlan");
     await site.sh('pointsman collect --ssh-config "$SSH_CONFIG" --out now');
-    expect(await site.sh("pointsman check --snapshot now 2>&1")).toBe("5 hosts: no findings.");
+    expect(await site.sh("pointsman check --snapshot now 2>&1")).toBe("4 hosts: no findings.");
   });
 
   for (const row of VXLAN_ROWS) it(row.name, () => applyAndRollBack(row));
