@@ -10,6 +10,10 @@
  * - `kill -KILL -N` is the only syntax for a group that all three shells accept.
  * - Without `setsid` there is no separate group (job control needs a terminal in dash and ash). The command's process tree is stopped,
  * so that it cannot grow, and then killed.
+ * - All commands write to the same two streams, so whatever outlives a kill would write into the next answer. `timeout` moves its
+ * program to another group, but not to another session. So a killed command gets its last mark only once its session is empty, and the
+ * controller gives up a shell without that mark. Exit code 137 is a kill by the host's own limit.
+ * - A user can kill `sudo` but not its program, and may not even see it. So `sudo` is left to the limit that `elevate` gives it.
  * - End of input without a farewell means that the controller is gone. The command may run until its timeout, so that a dead controller
  * does not interrupt a change, and is then killed. An exited subshell remains a zombie (Z in /proc/PID/stat, see proc(5)) until it is
  * waited for.
@@ -37,14 +41,23 @@ pm_tree() {
   for pm_d in $(pm_kids "$1"); do pm_tree "$pm_d"; done
   kill -KILL "$1"
 }
+pm_gone() {
+  pm_n=0
+  while grep -qsE "\\) [^Z] [0-9]+ [0-9]+ $pm_p " /proc/[0-9]*/stat; do
+    [ $((pm_n += 1)) -le 20 ] || return 1
+    sleep 0.1 || sleep 1
+  done
+} 2>/dev/null
 pm_do() {
-  pm_m=$1 pm_v=$2 pm_k='' pm_p=''; shift 2
-  trap 'pm_k=1; pm_end' TERM
+  pm_m=$1 pm_v=$2 pm_k='' pm_p='' pm_e=pm_end; shift 2
+  case $1 in */sudo) pm_e=: ;; esac
+  trap 'pm_k=1; $pm_e' TERM
   pm_say "$pm_m<"
   "$pm_v" "$@"
-  [ -z "$pm_k" ] || pm_end
+  [ -z "$pm_k" ] || $pm_e
   wait "$pm_p" 2>/dev/null; pm_c=$?
   [ -z "$pm_k" ] || { wait "$pm_p" 2>/dev/null; pm_c=$?; }
+  case $pm_k:$pm_c in 1:* | *:137) pm_gone || exit ;; esac
   pm_say "$pm_m>$pm_c"
 }
 pm_bye() {
