@@ -12,19 +12,21 @@ const HAS_CHANGES = 2;
 const FLEET: object = parse(readPage("examples/reference/pointsman.yaml"));
 const CHANGE = { version: 1, changes: [{ hosts: "db", gateway: "10.0.0.254" }] };
 
-it.each(listExamples(CHANGE_PAGE))("The change file in line $line gets a plan: $entry", ({ document }) =>
-  expectPlan(FLEET, document),
+// The example of `moveTo` removes a hypervisor's bridge, for which the page asks for `--guarded`.
+it.each(listExamples(CHANGE_PAGE))(
+  "The change file in line $line gets a plan: $entry",
+  ({ document, entry }) => expectPlan(FLEET, document, entry === "moveTo" ? ["--guarded"] : []),
 );
 
 it.each(listExamples(FLEET_PAGE))("The fleet file with line $line gets a plan: $entry", ({ document }) =>
   expectPlan(merge(FLEET, document), CHANGE),
 );
 
-async function expectPlan(fleet: unknown, change: unknown): Promise<void> {
+async function expectPlan(fleet: unknown, change: unknown, options: readonly string[] = []): Promise<void> {
   const folder = folderOf({ "change.yaml": stringify(change) });
   cpSync(join(ROOT, "examples", "reference"), folder, { recursive: true });
   writeFileSync(join(folder, "pointsman.yaml"), stringify(fleet));
-  const words = ["plan", "--change", "change.yaml", "--no-nix", "--detailed-exitcode"];
+  const words = ["plan", "--change", "change.yaml", "--no-nix", "--detailed-exitcode", ...options];
   const { code, stdout, stderr } = await runHere(folder, words);
   expect(code, `${stderr}${stdout}`).toBe(HAS_CHANGES);
 }
