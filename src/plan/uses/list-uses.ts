@@ -9,10 +9,11 @@ import {
   hasRole,
   type Link,
   networkOf,
+  networksOf,
   portsOfLink,
   roleOf,
 } from "#model/index.js";
-import { type Ip, samePrefix } from "#model/ip/index.js";
+import { contains, type Ip, samePrefix } from "#model/ip/index.js";
 import { apiPortOf, KUBELET_PORT, SSH_PORT, WORKLOAD_PORT } from "#model/nodes/index.js";
 import { listExits } from "#model/stack/index.js";
 import type { NetworkEnds, PlanIntent } from "#plan/planner/index.js";
@@ -45,7 +46,7 @@ export function listUses(ends: OpenedChange, intent: PlanIntent, scans?: Scans):
     const dns = dnsServersOf(host.id);
     const cluster = intent.clusters.find((each) => roleOf(each, host.id) !== null);
     return [
-      ...listConnections(host, dns, intent.sshPorts.get(host.id) ?? SSH_PORT),
+      ...listConnections(host, dns, intent.sshPorts.get(host.id) ?? SSH_PORT, cluster),
       ...listServers(host, dns),
       ...listListeners(host),
       { kind: "internet", host: host.id, evidence: { kind: "route" } } as const,
@@ -64,16 +65,25 @@ function at(ip: Ip): FlowEnd {
   return { kind: "address", ip };
 }
 
-/** A login shows the port of a host's SSH server, which only the operator's SSH configuration may state. */
+/**
+ * A login shows the port of a host's SSH server, which only the operator's SSH configuration may state.
+ *
+ * A node's connection to a Service is normally listed with the pod or server behind it. It has the Service's own address if the kernel
+ * no longer tracks it, or if that table was not read. Such a connection is left out, because it would be followed through kube-proxy's
+ * present rules, which kube-proxy rewrites when a server moves.
+ */
 function listConnections(
   { id: host, traffic }: Host,
   { dropped }: HostDnsServers,
   sshPort: number,
+  cluster: Cluster | undefined,
 ): readonly FlowUse[] {
   const connections = traffic?.connections ?? [];
   const logins = connections.filter(({ wayIn, direction }) => wayIn !== undefined && direction === "in");
   const sshPorts = new Set([sshPort, ...logins.map(({ port }) => port.number)]);
+  const services = cluster === undefined ? [] : networksOf(cluster, "serviceCidr");
   return connections
+    .filter(({ server }) => !services.some((network) => contains(network, server)))
     .filter(({ server, port }) => !dropped.some((each) => isDnsServerAt(each, server, port.number)))
     .map(({ client, server, port, direction, count, dialled, wayIn: known }) => {
       const evidence = { kind: "connection", direction, count, ...(dialled && { dialled }) } as const;
