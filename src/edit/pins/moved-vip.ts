@@ -2,7 +2,7 @@ import type { Scan } from "#formats/pins/index.js";
 import { configuredAddresses, type HostId } from "#model/index.js";
 import { canonicalIps, formatIp } from "#model/ip/index.js";
 import { nameObject } from "#model/pools/index.js";
-import { findMovedVips, listMovedServices } from "#plan/guarded/index.js";
+import { findMovedVips, findObjectChanges, listMovedServices } from "#plan/guarded/index.js";
 import type { OpenedChange } from "#simulate/boot/index.js";
 
 /** The one file that `apply` edits; see plan/activation/vrrp-instance.ts. */
@@ -38,7 +38,7 @@ export function withoutMovedVip(scan: Scan, host: HostId, change: OpenedChange):
   return { ...scan, found };
 }
 
-/** A scan without the addresses that Services get from their load balancer, where `apply` gives them new ones. */
+/** A scan without the addresses that `apply` changes in load balancers: those that Services get, and those in the objects that it writes. */
 export function withoutMovedServices(scan: Scan, change: OpenedChange): Scan {
   if (!scan.found.some(({ isOfCluster }) => isOfCluster)) return scan;
   const moved = new Set(
@@ -46,12 +46,26 @@ export function withoutMovedServices(scan: Scan, change: OpenedChange): Scan {
       assigned.map((ip) => `Service ${nameObject(object)} ${formatIp(ip)}`),
     ),
   );
+  const changes = findObjectChanges(change);
+  const written = new Map(
+    (changes.ok ? changes.value : []).map((each) => [`${each.object.kind} ${nameObject(each.object)}`, each]),
+  );
+  const isChanged = (place: string, word: string): boolean => {
+    const { from = null, to = null } = written.get(place) ?? {};
+    return moved.has(`${place} ${word}`) || (hasWord(from, word) && !hasWord(to, word));
+  };
   const found = scan.found.map((one) => ({
     ...one,
     lines: one.lines.map((line) => ({
       ...line,
-      addresses: line.addresses.filter((word) => !moved.has(`${one.place} ${word}`)),
+      addresses: line.addresses.filter((word) => !isChanged(one.place, word)),
     })),
   }));
-  return moved.size === 0 ? scan : { ...scan, found };
+  return moved.size + written.size === 0 ? scan : { ...scan, found };
+}
+
+function hasWord(content: unknown, word: string): boolean {
+  return JSON.stringify(content)
+    .split(/[\s",]/)
+    .includes(word);
 }

@@ -278,6 +278,21 @@ describe("A renumbering", () => {
     expect(advice("10.0.0.99/24")).toEqual(["10.0.0.99/24", "10.0.0.12"]);
   });
 
+  it.each([
+    ["kubevip", 0],
+    ["other", 1],
+  ])("moves kube-vip's pool, so its range in the ConfigMap %s leaves %i stale places", (name, count) => {
+    const lines = [{ kind: "kube-vip" as const, addresses: [FROM] }];
+    const found = [{ place: `ConfigMap kube-system/${name}`, isOfCluster: true as const, lines }];
+    const result = planLiveChange({
+      ...changing(RENUMBER, { servers: 1, agents: 0 }, "."),
+      "state/hosts/s1/pools.yaml": POOLS.kubeVip(FROM),
+      "state/hosts/s1/pins.json": renderScan({ found, unread: [] }),
+    });
+    const places = storedPlan(result).plan.caveats?.flatMap(({ pins }) => pins?.places ?? []);
+    expect(places).toHaveLength(count);
+  });
+
   it("does not take a virtual IP in a snapshot for an address of its holder", () => {
     const live = controlPlane(WITH_VIP, "live");
     const holder = { "live/s2.network": `${live["live/s2.network"]}Address=10.0.0.10/32\n` };
