@@ -23,7 +23,7 @@ import { isFollowing, listMovingNodes, type PinnedChange } from "./following-pin
 import { judgePin } from "./judge-pins.js";
 import { findLosses, type Losses } from "./losses.js";
 import { ADVICE, POD_ADVICE, say } from "./messages.js";
-import { withoutMovedServices, withoutMovedVip } from "./moved-vip.js";
+import { withoutMovedBalancers, withoutMovedVip } from "./moved-vip.js";
 import { scanModules } from "./scan-modules.js";
 import { scanTunnels } from "./scan-tunnels.js";
 import { asLostUses, placeInTarget, placePin } from "./stale-pins.js";
@@ -117,7 +117,7 @@ function listSearched(change: OpenedChange, { hosts, tree }: Scans) {
   const sessions = listMovedSessions(snapshot.hosts, change.after.snapshot.hosts, fleet?.clusters ?? []);
   return [
     ...[...hosts].map(([host, scan]) => {
-      const unmoved = withoutMovedVip(withoutMovedServices(scan, change), host, change);
+      const unmoved = withoutMovedVip(withoutMovedBalancers(scan, change), host, change);
       const open = withoutKeptNeighbours(unmoved, host, sessions);
       const left = withoutReplacedOptions(open, host, change);
       return { host, ...withoutUpdated(left, snapshot.hosts.get(host), vips) };

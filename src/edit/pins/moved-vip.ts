@@ -39,7 +39,7 @@ export function withoutMovedVip(scan: Scan, host: HostId, change: OpenedChange):
 }
 
 /** A scan without the addresses that `apply` changes in load balancers: those that Services get, and those in the objects that it writes. */
-export function withoutMovedServices(scan: Scan, change: OpenedChange): Scan {
+export function withoutMovedBalancers(scan: Scan, change: OpenedChange): Scan {
   if (!scan.found.some(({ isOfCluster }) => isOfCluster)) return scan;
   const moved = new Set(
     listMovedServices(change).flatMap(({ object, assigned }) =>
