@@ -23,7 +23,7 @@ import {
   type PlannedWork,
   placeWork,
 } from "#plan/guarded/index.js";
-import { type RefusedOutcome, surveyUnknown } from "#plan/planner/index.js";
+import { type RefusedOutcome, refuseGap, surveyUnknown } from "#plan/planner/index.js";
 import {
   findBusyboxHosts,
   findNewWireguard,
@@ -127,7 +127,12 @@ function findProvedPart(whole: SearchedChange): Result<Part, Guarding> {
   if (survey?.refusal) return err({ kind: "refused", part: { ...whole, outcome: survey.refusal }, held: [] });
   const ruled = raiseToRules(whole);
   if (ruled.outcome.kind === "refused") return err({ kind: "refused", part: ruled, held: [] });
-  return isProved(ruled) ? ok({ part: ruled, held: [] }) : holdMoreHosts(ruled, survey?.hosts ?? []);
+  if (isProved(ruled)) return ok({ part: ruled, held: [] });
+  const found = holdMoreHosts(ruled, survey?.hosts ?? []);
+  const gap = found.ok && survey?.gaps?.find(({ cut }) => found.value.held.includes(cut));
+  return gap
+    ? err({ kind: "refused", part: { ...whole, outcome: refuseGap(gap, "guarded") }, held: [] })
+    : found;
 }
 
 /** Leaves out more and more hosts until the rest is proved, first those that are known to be unprovable. */

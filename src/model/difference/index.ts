@@ -7,7 +7,14 @@
  */
 
 export { awaitedBy, withLifetimes } from "./address-lifetimes.js";
-export { type CutoverSpan, cutoverOf, findCutLinks, findUnannouncedMac, withCutover } from "./cutover.js";
+export {
+  type CutoverSpan,
+  cutoverOf,
+  findCutLinks,
+  findUnannouncedMac,
+  ownAddresses,
+  withCutover,
+} from "./cutover.js";
 export { applyInAnyOrder, type Difference, findDifference } from "./difference.js";
 export { findDisturbedLinks, isLinkLeft } from "./disturbed-links.js";
 export { findWay, findWayBetween } from "./etcd-operations.js";

@@ -37,6 +37,7 @@ export { type DifferingFlow, findMeasuredFlows } from "./find-measured-flows.js"
 export { findPlan, findToldPlan } from "./find-plan.js";
 export { findRefusedPeer } from "./find-refused-peer.js";
 export { findUnforwarded } from "./find-unforwarded.js";
+export { refuseGap } from "./forbidden-gaps.js";
 export { buildWire, type FindLosses, type GuestLoss, watchGuests } from "./guests/guest-losses.js";
 export { findBridgeExits, type WiredHost } from "./guests/guest-reach.js";
 export { findInvariant, indexOwners, namedBy } from "./invariants.js";

@@ -8,6 +8,7 @@ import { findLostAttribute } from "./find-lost-attribute.js";
 import { findLostTunnelEnd } from "./find-lost-tunnel-end.js";
 import { describeAll, describeOtherCni } from "./find-plan.js";
 import { findUnknownCable } from "./find-unknown-cable.js";
+import { type ForbiddenGap, listForbiddenGaps } from "./forbidden-gaps.js";
 import { noteBackends } from "./note-backends.js";
 import { named, type PlanOutcome, refused } from "./plan-outcome.js";
 import type { PlanTask } from "./plan-task.js";
@@ -22,6 +23,8 @@ export interface Survey {
   readonly refusal: PlanOutcome | null;
   /** Hosts whose own change cannot be proved, whatever the others do. */
   readonly hosts: readonly HostId[];
+  /** The gaps that a guarded step on their host would have. */
+  readonly gaps?: readonly ForbiddenGap[];
 }
 
 /** `findPlan` stops at the first thing that it does not know. This looks at the rest, so that an unknown hides no refusal. */
@@ -60,11 +63,11 @@ export function surveyUnknown(task: Omit<PlanTask, "strategies"> & Pick<ChangeTo
     [...leased].flatMap((host) => end.hosts.get(host)?.addresses.map(({ ip }) => formatIp(ip)) ?? []);
   const kept = new Set(addressesIn(ends.after));
   const open = new Set(addressesIn(ends.before).filter((address) => !kept.has(address)));
-  const broken = findBrokenFlows(rateMeasured(asked), ends.after).filter(
-    (flow) => !open.has(flow.to) && isCertain(flow),
-  );
+  const rated = rateMeasured(asked);
+  const broken = findBrokenFlows(rated, ends.after).filter((flow) => !open.has(flow.to) && isCertain(flow));
   return {
     hosts,
+    gaps: listForbiddenGaps(changes, rated),
     refusal: broken.length === 0 ? null : named("broken-flows", refused(describeAll(broken, asked), broken)),
   };
 }

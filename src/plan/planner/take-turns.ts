@@ -1,10 +1,8 @@
 import { cutoverOf, withCutover } from "#model/difference/index.js";
 import type { Invariant, LinkName } from "#model/index.js";
-import { formatIp } from "#model/ip/index.js";
 import { findNativeUsers, findRetaggedPorts } from "#model/stack/index.js";
 import { type HostChange, isWiringHost, type Strategy } from "#plan/search/index.js";
-import { stageHosts } from "./change-to-rate.js";
-import { findInvariant, indexOwners } from "./invariants.js";
+import { findForbiddenGap, refuseGap } from "./forbidden-gaps.js";
 import { type NetworkChange, named, type PlanOutcome, refused } from "./plan-outcome.js";
 import { findMovesToAnnounce } from "./switch/moved-addresses.js";
 
@@ -17,7 +15,6 @@ interface Wishes {
  * Orders a change with a cutover on each host that it cuts off. If hosts cannot take turns, it is ordered as it is: a stopped cluster,
  * exempt flows or temporary settings may still allow it.
  *
- * @objection `forbidden-gap`: An invariant forbids a [gap](gaps.md) that the change needs.
  * @objection `native-vlan`: A host and its switch port cannot change the native VLAN together. Plan that change alone.
  */
 export function takeTurns(
@@ -40,9 +37,10 @@ export function takeTurns(
   const inTurns = order({ ...change, changes });
   const forbidden = findForbiddenGap(inTurns, { ...change, changes }, invariants);
   // The search for temporary settings rarely avoids such a gap, and takes long, so it has to be asked for.
-  if (forbidden !== null && strategies.length > 1) return named("forbidden-gap", refused(forbidden));
+  if (forbidden !== null && strategies.length > 1) return refuseGap(forbidden, "search");
   if (inTurns.kind === "proved" || inTurns.kind === "refused" || atSwitch.length > 0) return inTurns;
   const plain = order(change);
+  if (forbidden !== null && plain.kind === "gave-up") return refuseGap(forbidden, "searched");
   if (forbidden !== null || (plain.kind !== "impossible" && plain.kind !== "gave-up")) return plain;
   // The gap is allowed, so the obstacle is the one that the turns met.
   return inTurns.kind === "impossible" && plain.kind === "gave-up"
@@ -61,23 +59,4 @@ export function withCutovers(change: NetworkChange, retagged = findRetagged(chan
 /** For each host, the links that its switch port cuts off. */
 function findRetagged({ changes, before }: NetworkChange): readonly (readonly LinkName[])[] {
   return changes.map(({ stages }) => findNativeUsers(stages, findRetaggedPorts(stages, before.segments)));
-}
-
-function findForbiddenGap(
-  outcome: PlanOutcome,
-  { before, changes }: NetworkChange,
-  invariants: readonly Invariant[],
-): string | null {
-  const witnesses = "tried" in outcome ? (outcome.tried[0]?.witnesses ?? []) : [];
-  const stagesOf = new Map(changes.map(({ host, stages }) => [host, stages]));
-  for (const { flow, stages, memories } of witnesses) {
-    // A MAC address that is stale only until the cutover announces the new one is part of the gap.
-    const cut =
-      stages.find(({ host, stage }) => stagesOf.get(host)?.[stage]?.isInCutover)?.host ??
-      memories.find(({ of }) => stagesOf.get(of)?.some(({ isInCutover }) => isInCutover))?.of;
-    const invariant = cut && findInvariant(invariants, flow, indexOwners(stageHosts(before, changes)));
-    if (cut && invariant?.expect === "delivered")
-      return `\`${cut}\` would be cut off for a moment, but an invariant requires the flow from \`${flow.from}\` to \`${formatIp(flow.to)}\` at all times (${invariant.why}). Remove the invariant to accept the gap, or pass \`--strategy live\` to search for a temporary second path.`;
-  }
-  return null;
 }
