@@ -53,7 +53,7 @@ function diagnose(id: string, ...faults: readonly (string | Operation)[]): Diagn
   return explain(fixed(HEALTHY, { mend: [{ host: hostId(id), operations }] }));
 }
 
-function explain(snapshot: Snapshot): Diagnosis {
+function explain(snapshot: Snapshot, booted = HEALTHY): Diagnosis {
   const measurement = {
     at: "2026-01-01T00:00:00Z",
     pairs: measure(snapshot, IPV4),
@@ -68,7 +68,7 @@ function explain(snapshot: Snapshot): Diagnosis {
     assumptions: [],
   };
   return diagnoseNetwork({
-    network: { ...files, snapshot, booted: HEALTHY, measurement, placeOf: (source) => source },
+    network: { ...files, snapshot, booted, measurement, placeOf: (source) => source },
     tryChange: () => true,
   }).diagnosis;
 }
@@ -131,6 +131,39 @@ it("gives one cause for a link that is down in both families", () => {
   expect(causes).toMatchObject([
     { class: "link-down", explains: { symptoms: symptoms.length + ipv6Symptoms.length } },
   ]);
+});
+
+const BLAMES_GATEWAY = { hosts: ["b"], summary: expect.stringContaining("10.0.1.9") };
+
+/** Sends `b`'s traffic to a gateway that nobody has. */
+function misroute(snapshot: Snapshot): Snapshot {
+  return withHost(snapshot, hostId("b"), (own) => ({
+    ...own,
+    routes: own.routes.map((route) =>
+      route.gateway === null ? route : { ...route, gateway: ip("10.0.1.9") },
+    ),
+  }));
+}
+
+it("does not blame a spare NIC that is down for a wrong gateway", () => {
+  const spare = buildSnapshot({ b: { links: { e1: { on: "spare" } } } });
+  const down = (spare.hosts.get(hostId("b"))?.links ?? [])
+    .filter(({ name }) => name === "e1")
+    .map((each) => ({ ...each, isUp: false }));
+  const site = withHost(
+    { ...HEALTHY, segments: [...HEALTHY.segments, ...spare.segments] },
+    hostId("b"),
+    (own) => ({
+      ...own,
+      links: [...own.links, ...down],
+    }),
+  );
+  expect(explain(misroute(site), site).causes).toMatchObject([BLAMES_GATEWAY]);
+});
+
+it("reports a gateway that does not answer, even if the files name it", () => {
+  const site = misroute(HEALTHY);
+  expect(explain(site, site).causes).toMatchObject([BLAMES_GATEWAY]);
 });
 
 it("blames a rule that drops neighbour discovery, but takes one that drops pings as intended", () => {

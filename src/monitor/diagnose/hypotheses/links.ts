@@ -6,7 +6,10 @@ import {
   isFlannelLink,
   isPlaceholder,
   type Link,
+  type LinkName,
   linkOf,
+  linksBelow,
+  type Route,
   readSysctl,
   VXLAN_BYTES,
 } from "#model/index.js";
@@ -114,8 +117,6 @@ function findDead({ snapshot, files }: Scene, host: Host): readonly Hypothesis[]
     .map((link) => {
       const stated = files.get(host.id);
       const isStated = stated !== undefined && linkOf(stated, link.name)?.isUp === true;
-      const revive = (each: Link): Link =>
-        each.name === link.name ? { ...each, isUp: true, hasCarrier: true } : each;
       return {
         class: "link-down",
         subject: link.isUp ? "carrier" : "state",
@@ -124,16 +125,27 @@ function findDead({ snapshot, files }: Scene, host: Host): readonly Hypothesis[]
         summary: `\`${link.name}\` on \`${host.id}\` ${link.isUp ? "has no carrier" : "is down"}.`,
         evidence: [[host.id, "ip link", `${link.name} state ${link.isUp ? "NO-CARRIER" : "DOWN"}`]],
         values: { INTERFACE: link.name },
-        // Its routes and IPv6 addresses were removed with it.
-        takeOut: (state) =>
-          withHost(state, host.id, (now) => ({
-            ...now,
-            links: now.links.map(revive),
-            routes: stated?.routes ?? now.routes,
-            ...(now.isIpv6View && stated && { addresses: stated.addresses }),
-          })),
+        takeOut: (state) => withHost(state, host.id, (now) => revive(now, link.name, stated ?? now)),
       };
     });
+}
+
+/** A link takes its routes and IPv6 addresses down with it, also those of the links above it. Other faults stay, or it would explain them. */
+function revive(now: Host, name: LinkName, stated: Host): Host {
+  const above = now.links.filter((top) => linksBelow(now.links, top).some((link) => link.name === name));
+  const names = new Set<LinkName | null>([name, ...above.map((top) => top.name)]);
+  const isOn = ({ link, nextHops = [] }: Pick<Route, "link" | "nextHops">): boolean =>
+    names.has(link) || nextHops.some((hop) => names.has(hop.link));
+  const restore = <T extends Pick<Route, "link">>(live: readonly T[], meant: readonly T[]): readonly T[] => [
+    ...meant.filter(isOn),
+    ...live.filter((each) => !isOn(each)),
+  ];
+  return {
+    ...now,
+    links: now.links.map((link) => (link.name === name ? { ...link, isUp: true, hasCarrier: true } : link)),
+    routes: restore(now.routes, stated.routes),
+    ...(now.isIpv6View && { addresses: restore(now.addresses, stated.addresses) }),
+  };
 }
 
 function findSettings(host: Host): readonly Hypothesis[] {

@@ -14,7 +14,7 @@ import {
   tryOperation,
   withoutRouteOptions,
 } from "#model/index.js";
-import { contains, prefix } from "#model/ip/index.js";
+import { contains, formatIp, prefix } from "#model/ip/index.js";
 import { CLUSTER_PORTS, nodeAddressOf } from "#model/nodes/index.js";
 import { servedPort } from "#monitor/verify/index.js";
 import { findInvariant } from "#plan/planner/index.js";
@@ -47,6 +47,7 @@ export function buildIsDesired(scene: Scene, working: readonly SceneFlow[]): (fl
     isNeighbour(scene, flow) ||
     isTooNarrow(flow) ||
     usual.has(kindOf(scene, flow) ?? "") ||
+    endsAtSilentGateway(snapshot, flow) ||
     [snapshot, meant].some((state) => ["delivered", "either"].includes(outcomeOf(state, flow)));
   const isPresumed = (flow: SceneFlow): boolean => {
     const isNeeded = isOfCluster(scene, flow);
@@ -90,6 +91,13 @@ function isDroppedWrongly(scene: Scene, flow: SceneFlow, isNeeded: boolean): boo
     return isNeeded && (drop.filter.carrying === "tunnel" || isOfPlainPods(scene, flow));
   // A route that rejects a host of the fleet counts as a fault, unless files show that it is intended.
   return drop !== undefined && REFUSING.has(drop.rule) && !scene.files.has(drop.host) ? true : null;
+}
+
+/** Nobody means to route through a gateway that does not answer. Only a measurement tells it from one that the fleet does not list. */
+function endsAtSilentGateway(snapshot: Snapshot, flow: SceneFlow): boolean {
+  const drop = flow.isMeasured ? lastDrop(snapshot, flow) : undefined;
+  const routes = (drop && snapshot.hosts.get(drop.host)?.routes) ?? [];
+  return routes.some(({ gateway }) => gateway !== null && formatIp(gateway) === drop?.unanswered);
 }
 
 function ignoresPing(host: Host): boolean {
