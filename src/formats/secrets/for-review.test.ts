@@ -38,6 +38,7 @@ describe("In a data file", () => {
     ["app.php", "define('DB_PASSWORD', '§');\n$a = ['secret' => '§'];"],
     ["app.toml", '[db]\ndsn = "a:§@tcp(db)/a"\napi_key = "§"'],
     ["app.env", "DBPASS=§\nexport A_TOKEN='§\n§'\nURL=https://a:§@b/"],
+    ["app.conf", "port=1\npassword: |\n  §\n"],
     ["config.json", '{ "auths": { "r.lan": { "auth": "§" } } }'],
     ["pod.yaml", "env:\n  - name: DB_PASSWORD\n    value: §\ndata:\n  redis.conf: |\n    requirepass §"],
     ["a.service", "[Service]\nEnvironment=PGPASSWORD=§\nExecStart=/bin/redis-cli -a § ping"],

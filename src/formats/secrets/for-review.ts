@@ -5,7 +5,7 @@ import { findInArguments, nameBefore } from "./in-arguments.js";
 import { findInComment } from "./in-comments.js";
 import { findByPlace, findInDirectives } from "./in-directives.js";
 import { findInKeepalived } from "./in-keepalived.js";
-import { findInLines, findInRemark } from "./in-lines.js";
+import { findInBlocks, findInLines, findInRemark } from "./in-lines.js";
 import { type Certainty, findInScript } from "./in-scripts.js";
 import { findInYaml } from "./in-yaml.js";
 import { findInQuotedRemarks, findSecrets, isSecretFile, syntaxOf } from "./mask.js";
@@ -84,7 +84,12 @@ function findInFile(path: string, text: string, certainty: Certainty): readonly 
       ...findInDirectives(text),
       ...guessed,
     ];
-  return [...findInLines(text, (line) => findInDataLine(line, certainty)), ...findByPlace(text), ...guessed];
+  return [
+    ...findInLines(text, (line) => findInDataLine(line, certainty)),
+    ...findInBlocks(text),
+    ...findByPlace(text),
+    ...guessed,
+  ];
 }
 
 function findInPlainLine(line: string): readonly Span[] {

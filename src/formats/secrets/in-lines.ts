@@ -67,14 +67,19 @@ export function findInOutput(text: string): readonly Span[] {
   );
   const keys = matchesOf(REJECTED_KEY, text).map(({ 0: key, index }): Span => [index, index + key.length]);
   const commands = [...findPlaced(text), ...findQuotedCommands(text)];
-  const blocks = matchesOf(YAML_BLOCK, text).flatMap(({ 0: block, index }) =>
-    findWithin(text, [index, index + block.length], findInYaml),
-  );
+  const blocks = findInBlocks(text);
   return [...settings, ...keys, ...blocks, ...findByName(text), ...findByForm(text), ...commands];
 }
 
 /** A key of YAML whose value is on the deeper lines below it, as in `token: |`. */
 const YAML_BLOCK = /^( *)[\w.-]+: +[|>][+-]?[ \r]*(?:\n\1 .*\r?)+/gm;
+
+/** Finds the secrets in such blocks, within a text that is not known to be YAML. */
+export function findInBlocks(text: string): readonly Span[] {
+  return matchesOf(YAML_BLOCK, text).flatMap(({ 0: block, index }) =>
+    findWithin(text, [index, index + block.length], findInYaml),
+  );
+}
 
 function isSentence(line: string): boolean {
   return (
