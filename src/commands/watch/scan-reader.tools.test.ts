@@ -1,3 +1,4 @@
+import { readFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { collectSnapshot, readCollected } from "#hosts/collect/index.js";
 import { askHost, type SessionOf } from "#hosts/probe/index.js";
@@ -9,6 +10,7 @@ import { SCAN_SCRIPT } from "./scan-script.js";
 
 /** Tests the script with real tools in namespaces, which needs root. */
 const LENS = { plugged: ["e0"], uplinks: [], stated: [] };
+const CONNTRACK_MAX = "/proc/sys/net/netfilter/nf_conntrack_max";
 const reader = new ScanReader([]);
 let network: TestNetwork;
 const sessionOf: SessionOf = (host) => network.reach.open(host, "probe");
@@ -54,6 +56,7 @@ describe.each(["full", "small"])("An inspection of the %s host", (host) => {
 
     expect(first.network).toEqual(collected && networkSightOf(collected, LENS));
     expect(first).toMatchObject({ bootId: expect.stringMatching(/^[0-9a-f-]{36}$/), etcd: null });
+    expect(first.connections?.limit).toBe(Number(readFileSync(CONNTRACK_MAX, "utf8")));
     expect((await scan(host)).network).toBe(first.network);
     network.run(host, "sysctl", "-w", "net.ipv4.conf.e0.proxy_arp=1");
     expect(findDifferences(first.network.facts, (await scan(host)).network.facts)).toEqual([

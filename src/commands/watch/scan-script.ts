@@ -12,14 +12,13 @@ const NETWORK_FILES = [
  * processes. A line that starts with `!` becomes a header. With the argument `etcd` it also fetches the member's metrics.
  *
  * A network file that not everyone may read can hold a secret, so its time stands for it, and no digest. BusyBox may lack `stat`,
- * and its `find` drops an `-exec +` once a path is missing.
+ * and its `find` drops an `-exec +` once a path is missing. dash's `read` gets only the first digit of a numeric sysctl.
  */
 export const SCAN_SCRIPT = `
 ${TOOL_PATH}
 ${COMPONENTS_SCRIPT}
 part() { echo "!file $1"; file=$1; shift; "$@" || printf '\\n!missing %s\\n' "$file"; echo; }
 has() { command -v "$1" >/dev/null 2>&1; }
-line() { read -r text <"$1" && echo "$text"; }
 {
   rules=$(ip -j rule show)
   if [ "\${rules#[}" != "$rules" ]; then
@@ -45,8 +44,8 @@ line() { read -r text <"$1" && echo "$text"; }
   echo '!file arp'; cat /proc/net/arp
   echo '!file stamps'
   find -L ${NETWORK_FILES.join(" ")} -maxdepth 0 -type f \\( -perm -004 -exec sha256sum {} \\; -o -exec date -r {} '+%s  {}' \\; \\)
-  echo '!file boot'; line /proc/sys/kernel/random/boot_id
-  echo '!file connections'; line ../netfilter/nf_conntrack_count; line ../netfilter/nf_conntrack_max
+  echo '!file boot'; read -r boot </proc/sys/kernel/random/boot_id && echo "$boot"
+  echo '!file connections'; cat ../netfilter/nf_conntrack_count ../netfilter/nf_conntrack_max
   if [ "\${1-}" = etcd ]; then
     ${SET_ETCD_HOST}; metrics=http://$etcd_host:2381/metrics
     echo '!raw etcd'
