@@ -65,6 +65,16 @@ describe("flannel-link-missing", () => {
     expect(findings[0]?.wayOut).toContain("webhook");
   });
 
+  it("says nothing of a node that was not reached", () => {
+    const unmodelled = [
+      { code: "live/no-state", severity: "unmodelled", message: "", source: null, hint: "" },
+    ] as const;
+    const snapshot = mapHosts(buildSnapshot(cluster(bare)), (host) =>
+      host.id === "n1" ? { ...host, unmodelled } : host,
+    );
+    expect(runRule(flannelLinkMissing, { snapshot })).toEqual([]);
+  });
+
   it("ignores a healthy cluster, and hosts that are not nodes", () => {
     const router: HostSketch = { links: { lan: { on: "main", addresses: ["10.0.1.254/24"] } } };
     expect(runRule(flannelLinkMissing, { snapshot: { ...cluster(node(1)), router } })).toEqual([]);

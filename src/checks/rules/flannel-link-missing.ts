@@ -6,6 +6,7 @@ import {
   findSlices,
   type Host,
   type Issue,
+  isUnread,
   type Link,
   linkName,
   linksInUse,
@@ -73,7 +74,9 @@ function foundOfFiles(input: CheckInput, issue: Issue): Found {
 function checkLive(input: CheckInput): readonly Found[] {
   // A cold boot from files has this link if flannel can create it, and reports the reason if not.
   if (!isLive(input)) return [];
-  const hosts = [...input.snapshot.hosts.values()].filter(({ addresses }) => addresses.length > 0);
+  const hosts = [...input.snapshot.hosts.values()].filter(
+    (host) => host.addresses.length > 0 && !isUnread(host),
+  );
   const slices = findSlices(hosts);
   const tunnelled = hosts.filter((host) =>
     linksInUse(host, slices).some((link) => isFlannelVxlan(link, host)),
