@@ -19,6 +19,6 @@ export const say = {
   })),
   newNodes: (names: readonly string[]): string =>
     `Warning: The cluster has nodes that the fleet file lacks: ${fewQuoted(names)}. To add one, run \`pointsman init HOST\` with its SSH destination.\n`,
-  saved: (directory: string): string => `Saved the hosts' state as \`${directory}\`.\n`,
-  ofLab: "These hosts are a lab's copy of the fleet, so their config files are not compared with yours.\n",
+  saved: (directory: string, isOfLab: boolean): string =>
+    `Saved the hosts' state as \`${directory}\`.${isOfLab ? " They are a lab's copy of the fleet, so their config files are not compared with yours." : ""}\n`,
 } as const;

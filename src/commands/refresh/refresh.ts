@@ -86,8 +86,7 @@ export async function refresh(options: RefreshOptions, context: CommandContext):
   const directory = isCopy ? `${free}-lab` : free;
   const applied = isCopy ? [] : renderAppliedFiles({ ...inherited, files: reading.held.files });
   await writeOutputTree(directory, new Map([...reading.collected.files, ...applied]), { tree: folder });
-  context.note(say.saved(directory));
-  if (isCopy) context.note(say.ofLab);
+  context.note(say.saved(directory, isCopy));
   if (isWorking) markLogin(options);
   noteMissing(reading, context);
   if (measures) await measure(directory, options, context);
