@@ -28,6 +28,15 @@ function refusalOf(result: PlanResult): string {
   );
 }
 
+it.each([
+  ["initial-cluster", []],
+  ["etcd-servers", ["takes-over 10.0.0.9"]],
+])("A host that moves to an address in a static pod's `--%s` gives %j", (flag, lost) => {
+  const pod = `kind: Pod\nspec:\n  containers:\n    - command:\n        - --${flag}=https://10.0.0.9:2380\n`;
+  const files = { "b/etc/kubernetes/manifests/etcd.yaml": pod };
+  expect(lostOf(planSite(eth0(), eth0("", "10.0.0.9/24"), { files: [files, {}] }))).toEqual(lost);
+});
+
 describe("A DHCP reservation", () => {
   const MAC = "52:54:00:00:00:0a";
   const planBeside = (mac: string, after: string, more: Site["files"] = [{}]): PlanResult => {

@@ -52,9 +52,12 @@ const ROLES: Readonly<Partial<Record<PinKind, "server" | "client" | "machine" | 
 /** The kinds of settings that can name a use. */
 export const NAMING_KINDS: readonly PinKind[] = PIN_KINDS.filter((kind) => kind in ROLES);
 
-/** Settings of those kinds that name no other machine: own addresses and names, whole networks, and clients to keep out. */
+/**
+ * Settings of those kinds that name no other machine: own addresses and names, whole networks, and clients to keep out. etcd reads
+ * `initial-cluster` only while it has no data, so that keeps the addresses which members have left.
+ */
 const OF_NOBODY =
-  /^(?:tls-san|node-(?:external-)?ip|(?:advertise|bind)-address|externalIPs|pool|subnet6?|deny)$/;
+  /^(?:tls-san|node-(?:external-)?ip|(?:advertise|bind)-address|externalIPs|pool|subnet6?|deny|initial-cluster)$/;
 
 /** The ranges of dnsmasq, ISC's server and Kea. */
 const LEASED = /^(?:dhcp-range|range6?|pool)$/;
