@@ -40,7 +40,8 @@ it.each(SEEDS)("seed %i: each address ends with one holder", async (seed) => {
   await site.expectOneHolderEach();
   await site.init();
   site.write("change.yaml", `version: 1\nchanges:\n  - { ${await entryFor(job)} }\n`);
-  await site.sh("rm -rf ../state; pointsman plan --change change.yaml -o plan.json");
+  // The last run's journal tells its probes from traffic in use. It goes afterwards, so that `started` sees only the new one.
+  await site.sh("pointsman plan --change change.yaml -o plan.json --state ../state && rm -rf ../state");
   const started = `timeout 300 sh -c 'until grep -qs -e -p1 ../state/*/runs/*/journal*; do sleep 0.2; done'`;
   const kill = ending.startsWith("kill") ? `${started}; sleep ${killAt}; kill -9 $!;` : "";
   const [applied] = await Promise.all([
