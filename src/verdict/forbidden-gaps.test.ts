@@ -13,9 +13,11 @@ interface Site {
   readonly flow: string;
   /** More lines of the stanza that becomes a bridge. */
   readonly lines?: string;
+  /** More keys of the fleet file. */
+  readonly keys?: string;
 }
 
-async function plan({ flow, lines = "" }: Site, ...options: string[]): Promise<string> {
+async function plan({ flow, lines = "", keys = "" }: Site, ...options: string[]): Promise<string> {
   const folder = saveFiles({
     "pointsman.yaml": `version: 1
 name: t
@@ -25,6 +27,7 @@ hosts:
   desk: { os: debian, configuration: [{ ifupdown: desk }] }
 segments:
   lan: { ports: [{ host: db, link: eth0 }, { host: app, link: eth0 }, { host: desk, link: eth0 }] }
+${keys}
 invariants: [{ flow: ${flow}, expect: delivered, why: it replicates }]
 `,
     db: stanza("eth0", "10.0.0.1") + lines,
@@ -48,4 +51,11 @@ it.each(WAYS)("A gap in a flow that an invariant requires is refused %s", async 
 
 it.each(WAYS)("An invariant between other hosts allows the gap %s", async (_, lines, options) => {
   expect(await plan({ flow: "{ from: app, to: desk }", lines }, ...options)).toMatch(/^(?:Proved|Guarded)/);
+});
+
+it("A search that gives up leaves the gap refused", async () => {
+  const keys = "operator: app\nclusters: { k: { distribution: other, servers: [app], agents: [db] } }";
+  const text = await plan({ flow: "{ from: app, to: db }", keys }, "--strategy", "rolling-stop");
+  expect(text).toMatch(REFUSAL);
+  expect(text).toContain("The search found no temporary second path.");
 });
