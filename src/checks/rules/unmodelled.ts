@@ -1,4 +1,13 @@
-import { addTo, formatSource, type HostId, type Issue, isOwnDoubt } from "#model/index.js";
+import {
+  addTo,
+  bareOperation,
+  formatSource,
+  type Host,
+  type HostId,
+  type Issue,
+  isOwnDoubt,
+  ruleText,
+} from "#model/index.js";
 import { FAMILIES } from "#model/ip/index.js";
 import { fewQuoted } from "#model/text/index.js";
 import { hostOf } from "../facts/refusals.js";
@@ -33,7 +42,7 @@ function check(input: CheckInput): readonly Found[] {
       });
   };
   for (const host of input.snapshot.hosts.values()) {
-    for (const issue of host.unmodelled) add(issue, host.id);
+    for (const issue of [...host.unmodelled, ...describeRules(input, host)]) add(issue, host.id);
   }
   for (const issue of input.issues) {
     if (issue.notRead?.input === "pools") continue;
@@ -44,6 +53,27 @@ function check(input: CheckInput): readonly Found[] {
     return others.length === 0
       ? each
       : { ...each, message: `${each.message} This also affects ${fewQuoted(others)}.` };
+  });
+}
+
+/** The host's policy rules that are not modelled, without those on a line that its reader has already reported. */
+function describeRules({ configurations }: CheckInput, host: Host): readonly Issue[] {
+  const rules = host.rules.filter(({ action }) => action.kind === "unmodelled");
+  if (rules.length === 0) return [];
+  const { steps = [], issues = [] } = configurations.get(host.id) ?? {};
+  const sources = new Map(
+    steps.flatMap(({ operation, source }) => {
+      const step = bareOperation(operation);
+      return step.kind === "rule-add" ? [[step.rule.action, source]] : [];
+    }),
+  );
+  const reported = new Set(issues.map(({ source }) => source && `${source.file}:${source.line}`));
+  return rules.flatMap((rule): readonly Issue[] => {
+    const source = sources.get(rule.action) ?? null;
+    if (source !== null && reported.has(`${source.file}:${source.line}`)) return [];
+    const message = `The policy rule \`${ruleText(rule)}\` is not modelled. Results for traffic that may match it are unknown.`;
+    const hint = "Run `pointsman verify` to measure that traffic.";
+    return [{ code: "rule/not-modelled", severity: "unmodelled", source, message, hint }];
   });
 }
 
