@@ -27,6 +27,11 @@ export async function printUndo(
     );
   if (summary.ended?.kind !== "done")
     throw refuse("it is not done", `See \`pointsman status ${folder.runId}\` for what its hosts have.`);
+  if (program.policy.persist === "never")
+    throw refuse(
+      "it wrote no config file, and a change file only edits those",
+      `Run \`pointsman rollback ${folder.runId}\`. A reboot also undoes the run.`,
+    );
   const read = orFail(loadPlan(join(folder.path, "plan.json")));
   if (!read.isIntact || read.plan.digest !== program.planDigest)
     throw refuse("its copy of the plan has been altered", "Write the change file yourself.");
