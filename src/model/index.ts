@@ -373,7 +373,7 @@ export { leasedPart, withoutAutomatic } from "./owners/leased.js";
 export { EMPTY_PART, ownedPart, withOwnedPart, withoutPodNetwork } from "./owners/owned-part.js";
 export {
   findElected,
-  isRoutedByCni,
+  followsNextHop,
   ownerOfAddress,
   ownerOfLink,
   ownerOfRoute,

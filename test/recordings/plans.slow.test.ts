@@ -50,6 +50,30 @@ describe("Under Calico", () => {
     expectPodGap(plan(vxlan, "hosts: w2, bridge: { name: br0, ports: [eth0] }"), "pod-network-link", 6);
   });
 
+  it("so does a bridge below the direct routes of CrossSubnet, unless another program has set them", () => {
+    const bridgeWith = (protocol: string): PlanResult => {
+      const nodes: Record<string, string> = { "10.244.176.0": "10.10.0.11", "10.244.190.64": "10.10.0.21" };
+      const direct = (route: { dst: string; dev?: string }) => {
+        const gateway = route.dev === "vxlan.calico" ? nodes[route.dst.replace("/26", "")] : undefined;
+        return gateway
+          ? { ...route, gateway, dev: "eth0", protocol, scope: "global", flags: ["onlink"] }
+          : route;
+      };
+      const mode = editedCopy(vxlan.directory, "hosts/cp1/pod-network.yaml", (text) =>
+        text.replace("vxlanMode: Always", "vxlanMode: CrossSubnet"),
+      );
+      const unfiltered = editedCopy(mode, "hosts/w2/bridge.txt", (text) =>
+        text.replaceAll("tables = 1", "tables = 0"),
+      );
+      const state = editedCopy(unfiltered, "hosts/w2/route.json", (text) =>
+        JSON.stringify(JSON.parse(text).map(direct)),
+      );
+      return plan(liveSource(fleet, state), "hosts: w2, bridge: { name: br0, ports: [eth0] }");
+    };
+    expectPodGap(bridgeWith("80"), "pod-network-link", 6);
+    expect(bridgeWith("81").objections.map(({ name }) => name)).toContain("broken-flows");
+  });
+
   it("a new route interrupts nothing", () => {
     expect(interruptionsOf(plan(vxlan, "hosts: w2, routes: { add: [10.78.0.0/16 via 10.10.0.2] }"))).toEqual(
       [],

@@ -5,7 +5,6 @@ import {
   EMPTY_PART,
   FLANNEL_POD,
   type Host,
-  isRoutedByCni,
   isSameNode,
   isSameValue,
   type NodeMove,
@@ -22,6 +21,7 @@ import {
   viewOf,
 } from "#model/index.js";
 import { contains, IPV6 } from "#model/ip/index.js";
+import { followsNextHop, isRoutedByCni } from "../owners/owner.js";
 import { moveBehind } from "./move-behind.js";
 import { isSamePart } from "./sameness.js";
 
@@ -164,13 +164,13 @@ function findNeed(host: Host, after: Host, have: OwnedPart): Need {
   };
 }
 
-/** Whether the pod network keeps its address, and finds the interface by itself. BIRD does, unlike flannel. */
+/** Whether the pod network keeps its address, and finds the interface by itself. */
 function findsLink(host: Host, after: Host): boolean {
   const toPods = [...host.routes, ...after.routes].filter(
     ({ destination, gateway }) => gateway !== null && isRoutedByCni(destination, host.owners),
   );
   const isKept = host.owners?.announced?.ip === after.owners?.announced?.ip && isSameNode(host, after);
-  return isKept && toPods.length > 0 && toPods.every(({ protocol }) => protocol === "bird");
+  return isKept && toPods.length > 0 && toPods.every(followsNextHop);
 }
 
 /** The kernel's route to a virtual address names the primary address of its subnet, and follows that by itself. */

@@ -55,6 +55,15 @@ export function ownerOfRoute(
   return PROTOCOLS.get(protocol) ?? ifRunning(signer ?? TABLES.get(table), host);
 }
 
+const FOLLOWING: ReadonlySet<string> = new Set(
+  SOFTWARE.flatMap(({ podNetwork }) => podNetwork?.following?.protocol ?? []),
+);
+
+/** Whether the program that set a route moves it by itself to the interface that reaches its next hop. flannel does not. */
+export function followsNextHop({ protocol }: Route): boolean {
+  return PROTOCOLS.get(protocol) === "routing daemon" || FOLLOWING.has(protocol);
+}
+
 const keysOf = memoized(
   (all: readonly Prefix[]): ReadonlySet<number | string> => new Set(all.map(prefixKey)),
 );

@@ -102,6 +102,8 @@ export const CALICO = {
       detectionSeconds: 60,
       repairSeconds: REPAIR_SECONDS,
       annotation: "projectcalico.org/IPv4Address",
+      // felix/dataplane/linux/route_mgr.go, noEncapRoute and OnParentDeviceUpdate
+      protocol: "80",
     },
     // The others connect to Typha.
     agents: ["k8s-app=calico-typha", "k8s-app=canal", "k8s-app=calico-node"],

@@ -126,6 +126,8 @@ export interface PodNetworkFacts {
     readonly repairSeconds: number;
     /** Where it notes the address on the Node. */
     readonly annotation: string;
+    /** The protocol of the routes that it sets through other nodes, where it uses neither its tunnel nor a routing daemon. */
+    readonly protocol: string;
   };
   /** An MTU in its settings is that of the node's interface, and includes the overhead. By default it is that of the pods. */
   readonly statesOuterMtu?: true;

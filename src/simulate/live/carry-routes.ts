@@ -1,12 +1,12 @@
 import {
   differingRoutes,
+  followsNextHop,
   fromText,
   groupBy,
   type Host,
   isSameWay,
   networkOf,
   type Operation,
-  ownerOfRoute,
   type Route,
   routesMissingFrom,
 } from "#model/index.js";
@@ -77,7 +77,7 @@ export function withLiveBroadcast(operation: Operation, live: Host, was: Host): 
   return isKept ? { ...operation, address: { ...address, broadcast: held.broadcast } } : operation;
 }
 
-/** A routing daemon looks up the interface of each next hop, so its routes follow a subnet to the interface that has it in `changed`. */
+/** A routing daemon or Calico looks up the interface of each next hop, so its routes follow a subnet to the interface that has it in `changed`. */
 export function followNextHops(host: Host, changed: Host): Host {
   const followHop = <Hop extends Pick<Route, "gateway" | "link">>(hop: Hop): Hop => {
     const near = changed.addresses.filter(
@@ -90,8 +90,7 @@ export function followNextHops(host: Host, changed: Host): Host {
   };
   const routes = host.routes.map((route) => {
     const hops = route.nextHops ?? [route];
-    const isLearned = ownerOfRoute(route, { links: host.links }) === "routing daemon";
-    if (!isLearned || hops.every((hop) => followHop(hop) === hop)) return route;
+    if (!followsNextHop(route) || hops.every((hop) => followHop(hop) === hop)) return route;
     return { ...followHop(route), ...(route.nextHops && { nextHops: route.nextHops.map(followHop) }) };
   });
   return routes.every((route, at) => route === host.routes[at]) ? host : { ...host, routes };
