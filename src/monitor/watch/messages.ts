@@ -43,6 +43,6 @@ export const say = {
   silenceEnded: (summary: string): string => `Silence ended (${summary})`,
   over: (summary: string): string => `Resolved: ${summary}`,
   rebooted: (host: string): string => `\`${host}\` has rebooted.`,
-  changing: (run: string): string =>
-    `Run \`${run}\` is in progress. Alerts for its planned changes are silenced.`,
+  /** The silence also lasts a little longer than the run. */
+  changing: (run: string): string => `Alerts for the planned changes of run \`${run}\` are silenced.`,
 } as const;
