@@ -224,14 +224,6 @@ describe("Before a run", () => {
 
   it.each<[string, readonly HostStatus[], string]>([
     ["well", [STATUS, { ...STATUS, uptimeSeconds: 11 }], "ok"],
-    [
-      "no boot id",
-      [
-        { ...STATUS, bootId: "" },
-        { ...STATUS, bootId: "" },
-      ],
-      "failed",
-    ],
     ["another boot meanwhile", [STATUS, { ...STATUS, bootId: "c" }], "failed"],
     ["a clock that goes backward", [STATUS, { ...STATUS, uptimeSeconds: 9 }], "failed"],
   ])("boot ids and clocks are read: %s", async (_, statuses, outcome) => {

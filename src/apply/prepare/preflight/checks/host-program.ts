@@ -3,7 +3,7 @@ import type { PreflightFinding, PreflightRule } from "./check.js";
 import { failed, fine, nameOf } from "./finding.js";
 import { say } from "./messages.js";
 
-/** @preflight `host-program`: The host program can be installed on each host, and answers. Cannot be waived. */
+/** @preflight `host-program`: The host program can be installed on each host, and answers with a boot ID. Cannot be waived. */
 export const hostProgram: PreflightRule = {
   name: "host-program",
   // A rollback has asked the hosts that it changes for its records, and must not wait for the others.
@@ -23,7 +23,7 @@ export const hostProgram: PreflightRule = {
   },
 };
 
-/** @preflight `boot-id`: Each host has a boot ID and a monotonic clock (`boot-id:HOST`). */
+/** @preflight `boot-id`: Each host keeps its boot ID during the checks, and its uptime runs forward (`boot-id:HOST`). */
 export const bootIds: PreflightRule = {
   name: "boot-id",
   // A rollback has asked the hosts that it changes for its records, and must not wait for the others.
@@ -34,7 +34,7 @@ export const bootIds: PreflightRule = {
       const second = await statusOf(host);
       // A host that does not answer has failed the check of the host program already.
       if (!first.ok || !second.ok) return [];
-      const isBoot = first.value.bootId !== "" && first.value.bootId === second.value.bootId;
+      const isBoot = first.value.bootId === second.value.bootId;
       const isForward =
         first.value.uptimeSeconds > 0 && second.value.uptimeSeconds >= first.value.uptimeSeconds;
       return isBoot && isForward

@@ -16,7 +16,7 @@ export const say = {
   noProgramHint:
     "It needs a root login or a sudo rule (`pointsman init --sudoers USER`), and a writable state directory.",
   program: (hosts: number): string => `The host program runs on ${plural(hosts, "host")}.`,
-  noClocks: (host: string): string => `\`${host}\` has no boot ID or no working monotonic clock.`,
+  noClocks: (host: string): string => `\`${host}\` has just rebooted, or has no working monotonic clock.`,
   noClocksHint:
     "The rollback timer needs /proc/uptime. Detecting a reboot needs /proc/sys/kernel/random/boot_id.",
   clocks: "Every host has a boot ID and a monotonic clock.",
