@@ -1,7 +1,11 @@
 import { readFileSync } from "node:fs";
 
 const { clusters, flows } = JSON.parse(readFileSync(0, "utf8"));
-const own = flows.filter(({ target }) => target.kind === "node" && target.owners.length === 1);
+const toNodes = flows.filter(({ target }) => target.kind === "node");
+const own = toNodes.filter(({ target }) => target.owners.length === 1);
+
+for (const [address, { owners }] of new Map(toNodes.map(({ to, target }) => [to, target])))
+  if (owners.length > 1) console.log(`${address} is shared by ${owners.join(", ")}`);
 
 for (const { servers, agents } of clusters) {
   const nodes = [...servers, ...agents];
