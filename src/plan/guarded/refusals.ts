@@ -42,7 +42,7 @@ export function refuseFile(host: FleetHost, file: RequestedFile): Obstacle | nul
     effect.kind === "boot" ? `: ${effect.reader} reads it at the next boot, which no test covers` : "";
   return {
     message: `No known tool activates \`${at}\`${when}.`,
-    hint: "List it under `files` in a change file, with `activate: COMMAND`. If nothing has to run, write `activate: true`.",
+    hint: "It needs `activate: COMMAND` in its entry under `files` in a change file. If nothing has to run, write `activate: true`.",
   };
 }
 
