@@ -32,7 +32,7 @@ import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
  * - an annotation or `--public-ip` names an address that the change removes from the node, or an address in the node's
  *   subnets that the node does not have (error). Any other address is accepted, because it may be the node's public
  *   address behind NAT.
- * - `MTU` in flannel's ConfigMap is larger than that of its interface (error).
+ * - `MTU` in flannel's ConfigMap is larger than that of its interface (error). This needs a snapshot.
  * - flannel's pod would choose another interface or address than it has (warning).
  *
  * When a node's address moves to a new interface, such as a bridge over the NIC, only a plan that
