@@ -70,7 +70,9 @@ describe("Under Calico", () => {
       );
       return plan(liveSource(fleet, state), "hosts: w2, bridge: { name: br0, ports: [eth0] }");
     };
-    expectPodGap(bridgeWith("80"), "pod-network-link", 6);
+    const ofCalico = bridgeWith("80");
+    expect(ofCalico.outcome).toMatchObject({ kind: "proved", strategy: "live" });
+    expectPodGap(ofCalico, "pod-network-link", 6);
     expect(bridgeWith("81").objections.map(({ name }) => name)).toContain("broken-flows");
   });
 

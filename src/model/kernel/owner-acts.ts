@@ -8,7 +8,7 @@ import type { SettingsStep } from "../host-setting.js";
 import { vxlanBytesOf } from "../link.js";
 import type { Operation, OwnerResult } from "../operation.js";
 import { ownedPart, withOwnedPart } from "../owners/owned-part.js";
-import { ownerOfRoute } from "../owners/owner.js";
+import { followsNextHop, ownerOfRoute } from "../owners/owner.js";
 import { err, ok, type Result } from "../result.js";
 import { needsRestart } from "../settings/kinds.js";
 import { refuse } from "./messages.js";
@@ -42,9 +42,12 @@ function actInFamily(
   { service, isRestart, isLease }: Extract<Operation, { readonly kind: "owner-acts" }>,
 ): Result<Host, Refusal> {
   const laid = withOwnedPart(host, expected);
+  // Calico keeps its address when its routes follow a NIC into a bridge, although its tunnel still names the NIC here.
+  const onlyFollows = isSameValue(host.owners?.announced, announced) && expected.routes.some(followsNextHop);
+  const choosesAddress = isRestart || !(host.isIpv6View || onlyFollows);
   const refusal =
     refuseNodeIp(host, nodeIp) ??
-    (isRestart || !host.isIpv6View ? refuseFirst(host, announced) : null) ??
+    (choosesAddress ? refuseFirst(host, announced) : null) ??
     refuseLinks(laid, expected) ??
     refuseMtus(host, laid) ??
     refuseRoutes(laid, expected) ??
