@@ -21,8 +21,8 @@ as_switched() {
   trouble="another process has changed the network since the change was applied: $trouble"
   return 1
 }
-# Drops the routes of routing daemons, which come and go with their sessions and are no part of a change.
-unlearned() { sed -E "/${TAB}proto$TAB(bird|zebra|bgp)($TAB|\$)/d"; }
+# Drops the routes of routing daemons and of Calico (80), which come and go with their next hops and are no part of a change.
+unlearned() { sed -E "/${TAB}proto$TAB(bird|zebra|bgp|80)($TAB|\$)/d"; }
 # Changes by other software before the confirmation are never rolled back.
 keep_what_came() {
   ! is_guarded || { keep_guarded; return; }
