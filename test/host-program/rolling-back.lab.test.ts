@@ -207,6 +207,7 @@ describe.each(SHELLS_OF_LONG_TESTS)("Under $name, the host program rolls back", 
   // busybox shows no protocols, so it cannot tell a daemon's route from the host's own.
   it.each([
     ["bird", shell.isBusybox ? 3 : 0],
+    ["80", shell.isBusybox ? 3 : 0],
     ["static", 3],
   ])("and confirms after a route has changed only if a daemon learned it: %s", async (protocol, code) => {
     const route = `10.77.0.0/24 dev e0 proto ${protocol} via`;
