@@ -42,9 +42,7 @@ function actInFamily(
   { service, isRestart, isLease }: Extract<Operation, { readonly kind: "owner-acts" }>,
 ): Result<Host, Refusal> {
   const laid = withOwnedPart(host, expected);
-  // Calico keeps its address when its routes follow a NIC into a bridge, although its tunnel still names the NIC here.
-  const onlyFollows = isSameValue(host.owners?.announced, announced) && expected.routes.some(followsNextHop);
-  const choosesAddress = isRestart || !(host.isIpv6View || onlyFollows);
+  const choosesAddress = isRestart || !(host.isIpv6View || followsAddress(host, announced, expected));
   const refusal =
     refuseNodeIp(host, nodeIp) ??
     (choosesAddress ? refuseFirst(host, announced) : null) ??
@@ -58,6 +56,12 @@ function actInFamily(
       ? laid
       : { ...laid, owners: { ...host.owners, announced, ...(nodeIp && { nodeIp }) } },
   );
+}
+
+/** Calico keeps its address when that moves from a NIC to a bridge, and only moves its routes. Its tunnel still names the NIC here. */
+function followsAddress(host: Host, announced: AnnouncedAddress | null, { routes }: OwnedPart): boolean {
+  const hasMoved = host.addresses.some(({ ip, link }) => ip === announced?.ip && link !== announced.link);
+  return hasMoved && isSameValue(host.owners?.announced, announced) && routes.some(followsNextHop);
 }
 
 function refuseSettings(
