@@ -91,8 +91,10 @@ export const arpFlux: PasteRule = (evidence) => {
       .map(
         (answers): Suspicion => ({
           basis: "fault",
-          summary: `ARP for ${named(answers[0].ip)} is answered by ${namedAll(answers.map(by("mac")))}. These are interfaces of one host on the same segment${aside([...answers.map(({ mac }) => links.get(mac)?.[0].link), ...twice.flat().map(by("link"))])}. They all answer ARP unless \`arp_ignore\` is set.`,
+          summary: `ARP for ${named(answers[0].ip)} is answered by ${namedAll(answers.map(by("mac")))}. These seem to be interfaces of one host on the same segment${aside([...answers.map(({ mac }) => links.get(mac)?.[0].link), ...twice.flat().map(by("link"))])}. They all answer ARP unless \`arp_ignore\` is set.`,
           lines: linesOf([...answers, ...twice.flat()]),
+          // The host that printed the replies has only asked.
+          hosts: [...answers.flatMap(({ mac }) => links.get(mac) ?? []), ...twice.flat()].map(hostOf),
           against: "The MAC addresses belong to one machine, or are nearly consecutive.",
         }),
       ),
