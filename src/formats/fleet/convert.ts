@@ -95,9 +95,11 @@ function convertHost(name: string, host: HostDocument, tree: YamlTree): FleetHos
     os: host.os ?? "other",
     ssh: host.ssh ?? null,
     ...(host.console === undefined ? {} : { console: host.console }),
-    configuration: (host.configuration ?? []).flatMap((entry, index) =>
-      convertConfiguration(entry, keySourceAt(tree, [...path, "configuration", index])),
-    ),
+    configuration: (host.configuration ?? [])
+      .flatMap((entry, index) =>
+        convertConfiguration(entry, keySourceAt(tree, [...path, "configuration", index])),
+      )
+      .filter(isListedFirst),
     ...(host.fileOwners && { fileOwners: host.fileOwners }),
     macs: new Map(
       Object.entries(host.macs ?? {}).flatMap(([link, text]) => {
@@ -126,6 +128,18 @@ function convertConfiguration(
     const at = entry.at === undefined ? {} : { at: entry.at };
     return path === undefined ? [] : [{ dialect, path: plainPath(path), ...at, source }];
   });
+}
+
+/** A file that is listed twice would be written twice. That is meant only if each entry names a place of its own. */
+function isListedFirst(
+  { dialect, path, at }: ConfigurationFile,
+  index: number,
+  all: readonly ConfigurationFile[],
+): boolean {
+  const isSamePlace = (other: ConfigurationFile): boolean => at === undefined || (other.at ?? at) === at;
+  return (
+    all.findIndex((other) => other.dialect === dialect && other.path === path && isSamePlace(other)) === index
+  );
 }
 
 /** A path as file trees list it: without `./` and doubled slashes. */
