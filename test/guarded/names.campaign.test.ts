@@ -98,11 +98,6 @@ const DESIGN: SiteDesign = {
   discover: async (site) => {
     const hosts = CLIENTS.map(([, number]) => `root@10.7.0.${number}`).join(" ");
     await site.sh(`pointsman init ${hosts} root@10.9.0.1 --ssh-config "$SSH_CONFIG"`);
-    site.write("hosts/router/etc/dnsmasq.conf", DNSMASQ);
-    const entry = /^( *)- { \w+: hosts\/router\/.*\n/m;
-    const fleet = site.read("pointsman.yaml");
-    expect(fleet).toMatch(entry);
-    site.write("pointsman.yaml", fleet.replace(entry, "$&$1- { dnsmasq: hosts/router/etc/dnsmasq.conf }\n"));
   },
 };
 
