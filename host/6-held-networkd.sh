@@ -132,6 +132,19 @@ restore_resolved() { # LINK KEY TEXT
     DNSSEC_NTA | NTAS) resolvectl nta "$link" "$@" ;;
   esac
 }
+# A guarded step of the run may have given a link its new DNS servers in that way, and they would hide each later edit of its files. So
+# networkd goes by the files again once those name them. That also drops what others have set on the link, which `undo_held` puts back.
+release_servers() {
+  local link file server
+  [ "$daemon" = networkd ] && has_swapped_servers || return 0
+  for link in $(runtime_keys | sed -n 's/ DNS$//p'); do
+    file=$(network_file_of "$link") || continue
+    for server in $(resolvectl dns "$link" | sed 's/^[^)]*)://'); do
+      network_texts "$file" | grep '^[[:space:]]*DNS[[:space:]]*=' | grep -qwF "$server" || continue 2
+    done
+    resolvectl revert "$link"
+  done
+} >/dev/null 2>&1 </dev/null
 
 # networkd calls a link `configuring` until a router advertises itself, which may be never (networkd-link.c, link_check_ready). Its static
 # settings are in the kernel if networkd is asleep, and no carrier, lease or duplicate address detection is to come. $1 is its list of links.
