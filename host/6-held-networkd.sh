@@ -132,7 +132,7 @@ restore_resolved() { # LINK KEY TEXT
     DNSSEC_NTA | NTAS) resolvectl nta "$link" "$@" ;;
   esac
 }
-# A guarded step of the run may have given a link its new DNS servers in that way, and they would hide each later edit of its files. So
+# A guarded step of the run, or its undo, may have given a link DNS servers in that way. They would hide each later edit of its files, so
 # networkd goes by the files again once those name them. That also drops what others have set on the link, which `undo_held` puts back.
 release_servers() {
   local link file server

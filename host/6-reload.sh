@@ -24,7 +24,7 @@ tell_daemon() {
   each_item "$1" && read_again
   code=$?
   umask 077
-  [ "$1:$code" != lay_trial:0 ] || release_servers
+  [ "$code" != 0 ] || release_servers
   facts=$at_rest
   [ -n "$facts" ] || read_view '' "$daemon"
   present=$facts
