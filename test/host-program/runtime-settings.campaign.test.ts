@@ -71,6 +71,8 @@ async function prepare(id: Id, edit: (text: string) => string = (text) => text):
     await host.sh(`cat >${ROUTES[id].path}`, text);
     await labReboot(hosts.name, id, places);
   }
+  // NetworkManager configures its links only after the host has booted.
+  if (id === "nm") await host.sh("nm-online -qs");
   await until(async () => (await host.sh("ip -6 -o addr show dev eth0 | grep tentative || :")) === "");
   return host;
 }
