@@ -33,7 +33,8 @@ clusters:
 const FIRST = ["10.7.0.11", "10.7.0.12", "10.7.0.13"];
 const MOVED = ["10.8.0.11", "10.8.0.12", "10.8.0.13"];
 const APPLY = ["apply", "plan.json", "--yes", "--guarded", "--sync", "--log-watch", "0"];
-const PLAN_SUBNET = "plan --refresh --change subnet.yaml -o plan.json";
+/** cloud-init wrote the file of `n2`. */
+const PLAN_SUBNET = "plan --refresh --change subnet.yaml -o plan.json --accept undone-address:cloud-init";
 /** flannel's rule, which the stand-in for k3s lacks. Without it, pods do lose the old subnet. */
 const MASQUERADE = "iptables -t nat -A POSTROUTING -s 10.42.0.0/16 ! -d 10.42.0.0/16 -j MASQUERADE";
 const PROXY_COMMAND = "ProxyCommand ssh -F ssh.conf -W %h:%p bastion";
@@ -125,7 +126,8 @@ it("A run on a node, under sudo in an SSH session from the office, does not wait
   const parts = ["bin", "dist/pointsman.js", "dist/program-*.js", "host", "package.json"].map((part) =>
     join(ROOT, part),
   );
-  const copy = `tar -c "$0" ${keys} ${desk} ${parts.join(" ")} | ssh -F ${keys}/config n2 tar -x -C /`;
+  const library = `$(ldd "$0" | grep -o '/[^ ]*/libatomic[^ ]*')`;
+  const copy = `tar -ch "$0" ${library} ${keys} ${desk} ${parts.join(" ")} | ssh -F ${keys}/config n2 tar -x -C /`;
   expect(await home.atDesk(["sh", "-c", copy, process.execPath])).toMatchObject({ code: 0 });
   const fleet = FILES["pointsman.yaml"].replace("operator: desk", "operator: n2");
   await home.on(
