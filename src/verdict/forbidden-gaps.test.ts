@@ -17,9 +17,7 @@ interface Site {
   readonly keys?: string;
 }
 
-async function plan({ flow, lines = "", keys = "" }: Site, ...options: string[]): Promise<string> {
-  const folder = saveFiles({
-    "pointsman.yaml": `version: 1
+const fleetOf = ({ flow, keys = "" }: Site): string => `version: 1
 name: t
 hosts:
   db: { os: debian, configuration: [{ ifupdown: db }] }
@@ -29,8 +27,12 @@ segments:
   lan: { ports: [{ host: db, link: eth0 }, { host: app, link: eth0 }, { host: desk, link: eth0 }] }
 ${keys}
 invariants: [{ flow: ${flow}, expect: delivered, why: it replicates }]
-`,
-    db: stanza("eth0", "10.0.0.1") + lines,
+`;
+
+async function plan(site: Site, ...options: string[]): Promise<string> {
+  const folder = saveFiles({
+    "pointsman.yaml": fleetOf(site),
+    db: stanza("eth0", "10.0.0.1") + (site.lines ?? ""),
     app: stanza("eth0", "10.0.0.2"),
     desk: stanza("eth0", "10.0.0.3"),
     "change.yaml": `{ version: 1, changes: [${BRIDGE}] }`,
@@ -58,4 +60,24 @@ it("A search that gives up leaves the gap refused", async () => {
   const text = await plan({ flow: "{ from: app, to: db }", keys }, "--strategy", "rolling-stop");
   expect(text).toMatch(REFUSAL);
   expect(text).toContain("The search found no temporary second path.");
+});
+
+it.each([
+  ["{ from: db, to: app }", REFUSAL],
+  ["{ from: app, to: desk }", /^Proved/],
+])("A move to another NIC also interrupts the replies to its host: %s", async (flow, verdict) => {
+  const files = { app: stanza("eth0", "10.0.0.2"), desk: stanza("eth0", "10.0.0.3") };
+  const folder = saveFiles({
+    "pointsman.yaml": fleetOf({ flow }).replace("ports: [", "ports: [{ host: db, link: eth1 }, "),
+    ...Object.fromEntries(
+      ["old", "new"].flatMap((tree, at) =>
+        Object.entries({ ...files, db: stanza(`eth${at}`, "10.0.0.1") }).map(([host, text]) => [
+          `${tree}/${host}`,
+          text,
+        ]),
+      ),
+    ),
+  });
+  const { stdout } = await runHere(folder, ["plan", "--from", "old", "--to", "new"]);
+  expect(stdout.replace(/\s+/g, " ")).toMatch(verdict);
 });

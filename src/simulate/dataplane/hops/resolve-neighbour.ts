@@ -96,7 +96,7 @@ function askArp(walk: Walk, egress: Egress): Resolution {
   const meanwhile = received.answers.length === 0 ? overheard(walk, domain, own, nextHop) : null;
   const isRepeated = received.answers.length === 0 && meanwhile === null;
   // Only its target learns from a neighbour solicitation.
-  if (sender !== UNSPECIFIED && walk.world.family !== IPV6) {
+  if (teaches(walk, own, sender) && walk.world.family !== IPV6) {
     walk.announcements.push({
       domain,
       ip: sender,
@@ -110,6 +110,14 @@ function askArp(walk: Walk, egress: Egress): Resolution {
     return { kind: "resolved", mac: meanwhile };
   }
   return chooseAnswer(walk, egress, { answers: received.answers, domain, own, sender });
+}
+
+/**
+ * Whether the neighbours are sure to learn the sender's MAC address from its request. A NIC that takes over in a cutover may have had them
+ * in its cache since its trial. It then asks nothing, and they reply to the old MAC address until the cutover announces the new one.
+ */
+function teaches(walk: Walk, { host }: Leg, sender: Ip): boolean {
+  return sender !== UNSPECIFIED && stateOf(walk, host).host.isInCutover !== true;
 }
 
 /** Why a link is no leg of any domain. */
@@ -241,7 +249,8 @@ function answerOn(walk: Walk, leg: Leg, question: NeighbourQuestion): ArpAnswer 
   const as = answerIfKnown(state, { link, sender, target });
   const hasAnswered = as === "own" || as === "proxy";
   if (hasAnswered && !passesRules(walk, question, leg, "there")) return "silent";
-  if (hasAnswered && sender !== UNSPECIFIED) learn(walk, leg.host, leg.link, { ip: sender, mac: own.mac });
+  if (hasAnswered && teaches(walk, own, sender))
+    learn(walk, leg.host, leg.link, { ip: sender, mac: own.mac });
   return as;
 }
 
