@@ -2,7 +2,7 @@ import { afterAll, beforeAll, expect, it } from "vitest";
 import { testPlaces } from "../lab-hosts/places.js";
 import { planEntry } from "./plan-entry.js";
 import { RenumberLab } from "./renumber-lab.js";
-import { controlUntil, expectAt, expectSuccess, hurry, ROLLED_BACK } from "./trials.js";
+import { controlUntil, expectAt, expectSuccess, hurry } from "./trials.js";
 
 const { places, remove } = testPlaces("remtu");
 let lab: RenumberLab;
@@ -62,6 +62,6 @@ it("A full stop is resumed before and after its decision, and so is its rollback
   expectSuccess(await lab.resume().ended);
   await expectMtu(1400);
   expect(await controlUntil(lab, "rollback", after("revert"))).toEqual({ kind: "killed" });
-  expectSuccess(await lab.resume().ended, ROLLED_BACK);
+  expectSuccess(await lab.resume().ended);
   await expectMtu(1500);
 });

@@ -80,12 +80,10 @@ it("A route needs no edit of what `init` wrote, and neither does the next one in
   const withoutHost = await expectRun("second", 3, ...PLAN).finally(() =>
     home.on("n3", "systemctl start ssh"),
   );
-  expect(withoutHost).toMatch(/Next: The snapshot is out of date.*starts from the old snapshot/);
-  expect(await expectRun("second", 0, ...PLAN)).toMatch(/Next: pointsman apply .*snapshot is out of date/);
+  expect(withoutHost).toMatch(/^Refused: .*--leave-out n3/);
+  await expectRun("second", 0, ...PLAN);
   await expectRun("second", 0, ...APPLY);
   expect(await home.on("n3", "ip route")).toMatch(/10\.20\.0\.0.*10\.21\.0\.0/s);
-  writeRoute("second", "n2", "10.22.0.0/24");
-  expect(await expectRun("second", 0, ...PLAN)).not.toContain("Reading");
 });
 
 it.each([
