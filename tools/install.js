@@ -52,11 +52,15 @@ export function installNodePackages() {
   runOrExit("npm", ["ci", "--ignore-scripts", ...here, ...whole], { stdout: process.stderr });
 }
 
-/** As root, installs the Debian packages whose commands are missing. Otherwise prints what to install and exits 1. */
-export function installSystemPackages() {
+/**
+ * As root, installs the Debian packages whose commands are missing. Otherwise prints what to install and exits 1.
+ *
+ * @param {ReadonlyMap<string, string>} [packages] The package of each command. A campaign names those that CI does not need.
+ */
+export function installSystemPackages(packages = PACKAGE_OF_COMMAND) {
   // Tests with a NixOS host mount its store there, in a namespace. Debian's nix-bin does not create the directory.
   if (process.getuid?.() === 0) mkdirSync("/nix", { recursive: true });
-  const missing = missingSystemPackages();
+  const missing = missingSystemPackages(packages);
   if (missing.length === 0) return;
   const install = `apt-get install -y --no-install-recommends ${missing.join(" ")}`;
   if (process.getuid?.() !== 0 || !isInstalled("apt-get")) {
@@ -71,9 +75,12 @@ export function installSystemPackages() {
   runOrExit("apt-get", ["install", "-y", "-q", "--no-install-recommends", ...missing], { env });
 }
 
-/** @returns {string[]} */
-function missingSystemPackages() {
-  const missing = [...PACKAGE_OF_COMMAND].filter(([command]) => !isInstalled(command));
+/**
+ * @param {ReadonlyMap<string, string>} packages
+ * @returns {string[]}
+ */
+function missingSystemPackages(packages) {
+  const missing = [...packages].filter(([command]) => !isInstalled(command));
   return [...new Set(missing.map(([, name]) => name))];
 }
 

@@ -2,6 +2,7 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
+import { installSystemPackages } from "../../tools/install.js";
 import { runProgram } from "../builders/run-program.js";
 import { writeFiles } from "../cli/snapshot-files.js";
 import { ROOT } from "../repository/root.js";
@@ -33,6 +34,7 @@ segments:
 };
 
 it("the manual's recipe plans an edit of Ansible's variables, which is unknown without it", async () => {
+  installSystemPackages(new Map([["ansible-playbook", "ansible-core"]]));
   const folder = mkdtempSync(join(tmpdir(), "pointsman-ansible-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const cwd = join(folder, "site");
@@ -48,7 +50,6 @@ it("the manual's recipe plans an edit of Ansible's variables, which is unknown w
     return run.stdout.replace(/\s+/g, " ");
   };
   writeFiles(cwd, FILES);
-  await sh('command -v ansible-playbook || { echo "This test needs Debian\'s ansible-core."; exit 1; }');
   await sh("git init -q && git add . && git -c user.name=ops -c user.email=ops@lan commit -qm init");
   writeFiles(cwd, { "group_vars/all.yml": "gateway: 10.5.0.2\n" });
   expect(await sh("pointsman plan 2>&1", 3)).toContain("group_vars/all.yml:1");

@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { EXIT } from "#output/terminal/index.js";
+import { installSystemPackages } from "../../tools/install.js";
 import { VirtualMachine } from "./machine.js";
 
 const HOUR = 3_600_000;
@@ -27,6 +28,8 @@ ExecStart=sh -c 'until [ -e /sys/class/net/bond0 ]; do sleep 0.05; done; seq 10 
 WantedBy=sysinit.target
 END
 systemctl -q enable busy`;
+
+beforeAll(() => installSystemPackages(new Map([["qemu-system-x86_64", "qemu-system-x86"]])), HOUR);
 
 describe.each([
   { tool: "netplan", parent: "bond0", slot: 3 },
