@@ -23,6 +23,8 @@ name_owner() {
     return
   fi
   case " $* none " in *" $owner "*) return ;; esac
+  # After a cutover this host has the address already, so its other NICs on the segment answer for it.
+  if [ -n "$(ip -o addr show to "$2")" ] && ip -o link show | grep -q "link/ether $owner "; then return; fi
   [ "$(who_has "$1,$3" "$1,$4" "$1,$5" | grep -c " $owner")" -ge 2 ] ||
     say "$2 is in use: $owner answers ARP for it on \`$1\`. Choose another address$waiver"
 }

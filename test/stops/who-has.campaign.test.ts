@@ -43,13 +43,14 @@ describe("`who-has` finds an owner that ignores pings, also outside the host's s
     for (const applet of applets) symlinkSync(busybox, join(bin, applet));
     const text = readHostProgram().text.replace("\n", `\nPATH=${bin}:/usr/bin\n`);
     writeFileSync(join(bin, "pointsman-host"), text);
+    const call = (...words: readonly string[]): string =>
+      network.run("host", "sh", join(bin, "pointsman-host"), ...words);
     const whoHas = (...words: readonly string[]): readonly string[] =>
-      network
-        .run("host", "sh", join(bin, "pointsman-host"), "who-has", ...words)
+      call("who-has", ...words)
         .trim()
         .split("\n")
         .sort();
-    return { whoHas, hostProgram: { text, sha256: sha256Of(text), folderOf: () => bin } };
+    return { call, whoHas, hostProgram: { text, sha256: sha256Of(text), folderOf: () => bin } };
   }
 
   it.each<[string, Readonly<Record<string, string>>, readonly string[], string]>([
@@ -100,5 +101,20 @@ describe("`who-has` finds an owner that ignores pings, also outside the host's s
     expect(await probeWith(bare, "unprobed-address:10.9.0.60")).toEqual([
       expect.stringContaining("--accept unprobed-address:10.9.0.61"),
     ]);
+  });
+
+  it("after a cutover, but takes no other NIC of the host for it", () => {
+    const secondNic = `ip link add e1 up type veth peer name second netns "$0"
+ip -n "$0" link set second master br0 up
+ip addr add 10.7.0.2/24 dev e1; ip addr add 10.1.0.60/24 dev e1`;
+    network.run("host", "sh", "-ec", secondNic, network.namespaceOf("switch"));
+    const { call, whoHas } = withTools("two NICs", {});
+    const probe = (ip: string): string => call("address-probe", `e1,${ip},10.7.0.7,10.7.0.8,10.7.0.9`);
+    expect(whoHas("e1,10.7.0.2")).toEqual([expect.stringContaining(":")]);
+    expect(probe("10.7.0.2")).toBe("");
+    network.run("host", "sysctl", "-w", "net.ipv4.conf.e0.arp_ignore=1");
+    expect(() => probe("10.1.0.60")).toThrow(
+      expect.objectContaining({ stdout: expect.stringContaining(OWNER) }),
+    );
   });
 });
