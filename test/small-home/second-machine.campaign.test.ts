@@ -151,6 +151,8 @@ describe("A colleague in another subnet, with a clone and a login,", { timeout: 
       const { code, text } = await inOffice(...words);
       expect(code, text).toBe(0);
     }
+    const diagnosed = await inOffice("diagnose");
+    expect(diagnosed).toEqual({ code: 0, text: expect.not.stringContaining("ping results") });
     const apply = ["apply", "--change", "change.json", "--yes", "--log-watch", "0", ...UNREAD];
     writeFileSync(
       join(clone, "change.json"),

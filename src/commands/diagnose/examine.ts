@@ -121,9 +121,10 @@ export async function examine({
       files: readsFiles ? (await recordFiles(asked)).files : earlier,
     });
     await keep(new Map([...again.files, ...others, ...held, ...(await collectPools(sessionOf, servers))]));
-    const network = openNetwork(source);
-    if (!network.ok) return network;
-    const measured = await measureNetwork(network.value, {
+    const collected = openNetwork(source);
+    if (!collected.ok) return collected;
+    const network = { ...collected.value, fleet };
+    const measured = await measureNetwork(network, {
       sessionOf,
       hosts: null,
       hasPorts: true,
@@ -131,7 +132,7 @@ export async function examine({
     });
     if (!measured.ok) return measured;
     const measurement = measured.value;
-    const answers = await askArp(sessionOf, { ...withOtherInputs(network.value), measurement });
+    const answers = await askArp(sessionOf, { ...withOtherInputs(network), measurement });
     await keep(
       new Map([
         [MEASURED_FILE, [...renderMeasurement(measurement)].join("")],

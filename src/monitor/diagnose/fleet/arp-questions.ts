@@ -1,4 +1,4 @@
-import { addTo, grouped, type HostId, networkOf } from "#model/index.js";
+import { addTo, grouped, type Host, type HostId, hasNoLogin, networkOf } from "#model/index.js";
 import { contains, type Ip } from "#model/ip/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { buildScene, isRead } from "../scene/scene.js";
@@ -19,10 +19,11 @@ export function chooseArpQuestions(network: Network): readonly ArpQuestion[] {
   const lost = new Set(
     network.measurement?.pairs.flatMap(({ to, observed }) => (observed === "lost" ? to : [])),
   );
+  const canAsk = buildCanAsk(network);
   const all = buildScene(network).lans.flatMap((lan) => {
     const ring = [...new Set(lan.map(({ host }) => host))];
     const places = new Map(ring.map((host, place) => [host, place]));
-    const askers = ring.flatMap((host, place) => (isRead(host) ? { host, place } : []));
+    const askers = ring.flatMap((host, place) => (canAsk(host) ? { host, place } : []));
     return lan.flatMap(({ host, address: { ip } }) => {
       const next = Math.max(
         0,
@@ -41,6 +42,12 @@ export function chooseArpQuestions(network: Network): readonly ArpQuestion[] {
   return grouped(urgent, ({ observer }) => observer).flatMap((own) => own.slice(0, MAX_OF_HOST));
 }
 
+/** A colleague's workstation counts as read, because its files describe it, but nobody can log in to it. */
+function buildCanAsk({ fleet }: Network): (host: Host) => boolean {
+  const mute = new Set(fleet?.hosts.filter(hasNoLogin).map(({ id }) => id));
+  return (host) => isRead(host) && !mute.has(host.id);
+}
+
 /** Each host sends all its requests for Services at once. */
 const MAX_SERVICES = 64;
 const MAX_ASKERS = 16;
@@ -51,7 +58,8 @@ export function chooseServiceQuestions(network: Network): ReadonlyMap<HostId, re
   const announced = new Set(
     network.balancers?.services.flatMap(({ isInLayer2, assigned }) => (isInLayer2 ? assigned : [])),
   );
-  const placed = lans.flat().filter(({ host }) => isRead(host));
+  const canAsk = buildCanAsk(network);
+  const placed = lans.flat().filter(({ host }) => canAsk(host));
   const questions = new Map<HostId, Ip[]>();
   for (const { ip } of moving.filter((each) => announced.has(each.ip)).slice(0, MAX_SERVICES)) {
     const near = placed.flatMap(({ host, address }) => (contains(networkOf(address), ip) ? host.id : []));
