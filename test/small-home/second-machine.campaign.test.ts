@@ -152,7 +152,7 @@ describe("A colleague in another subnet, with a clone and a login,", { timeout: 
       expect(code, text).toBe(0);
     }
     const diagnosed = await inOffice("diagnose");
-    expect(diagnosed).toEqual({ code: 0, text: expect.not.stringContaining("ping results") });
+    expect(diagnosed.text).toContain("No expected flow fails.");
     const apply = ["apply", "--change", "change.json", "--yes", "--log-watch", "0", ...UNREAD];
     writeFileSync(
       join(clone, "change.json"),

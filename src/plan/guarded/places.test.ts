@@ -1,7 +1,11 @@
+import { join } from "node:path";
 import { expect, it } from "vitest";
+import { need } from "#model/index.js";
+import { loadFleet, openTree } from "#workspace/index.js";
 import { planFiles } from "../../../test/builders/plan-files.js";
+import { saveFiles } from "../../../test/builders/saved-fleet.js";
 import { lanStanzas, onBothSides, smallSite } from "../../../test/builders/small-site.js";
-import { findLooseFiles } from "./places.js";
+import { findLooseFiles, listPlacedFiles } from "./places.js";
 
 const NETPLAN = "/etc/netplan/lan.yaml";
 
@@ -60,4 +64,17 @@ it.each([
     [`after/h/etc/${name}`]: text,
   });
   expect(outcome.kind).toBe(kind);
+});
+
+it.each(["/etc/nixos", "/srv/config"])("The lock of a flake in %s is beside it", (folder) => {
+  const entry = `{ nixos: hosts/n/etc/nixos/flake.nix, at: ${folder}/flake.nix }`;
+  const saved = saveFiles({
+    "pointsman.yaml": `version: 1\nname: t\nhosts: { n: { os: nixos, configuration: [${entry}] } }\n`,
+    "hosts/n/etc/nixos/flake.nix": "{ outputs = _: { }; }\n",
+    "hosts/n/etc/nixos/flake.lock": "{}\n",
+    "hosts/n/etc/motd": "Hello\n",
+  });
+  const file = join(saved, "pointsman.yaml");
+  const places = listPlacedFiles(need(loadFleet(file)).fleet, need(openTree(file))).map(({ at }) => at);
+  expect(places.toSorted()).toEqual(["/etc/motd", `${folder}/flake.lock`, `${folder}/flake.nix`]);
 });

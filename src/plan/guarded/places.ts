@@ -162,7 +162,7 @@ function buildPlacing(
         const rest = path.slice(index);
         const at = /^\/(?:etc|usr|opt|var)\//.test(rest) ? rest : `/etc${rest}`;
         return (includesAll && (at === rest || IS_RUN.test(at))) || hasTool(host, at)
-          ? { host: host.id, at }
+          ? { host: host.id, at: placeInFlake(host, path, at) }
           : [];
       }),
     );
@@ -185,6 +185,12 @@ function buildPlacing(
     if (BACKUP.test(path)) return [];
     return [inHomes, inCopies, atTop].map((find) => find(path)).find(({ length }) => length > 0) ?? [];
   };
+}
+
+/** `init` copies a flake to `etc/nixos` also if the host has only a link there. The entry's `at` says where the flake is. */
+function placeInFlake(host: FleetHost, path: string, at: string): string {
+  const flake = host.configuration.find((entry) => entry.path.endsWith("/etc/nixos/flake.nix"));
+  return (flake && placeOnHost(host, flake, { path, isFolder: false })) ?? at;
 }
 
 /**
