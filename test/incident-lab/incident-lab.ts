@@ -16,7 +16,7 @@ import {
   labWords,
   openLab,
 } from "#hosts/lab/index.js";
-import { hostId } from "#model/index.js";
+import { hostId, sha256Of } from "#model/index.js";
 import { installSystems } from "../../src/commands/lab/install-systems.js";
 import { specifyLab } from "../../src/commands/lab/lab.js";
 import { type FlowWatch, type WatchedFlow, watchFlows } from "../../src/commands/rehearse/flow-watch.js";
@@ -147,7 +147,7 @@ export class IncidentLab {
 
   /** Writes a plan from `before` to another config directory and returns its path; `options` are passed to `plan`. */
   async plan(to: Tree, ...options: readonly string[]): Promise<Ended & { readonly path: string }> {
-    const path = join(this.folder, `${to}${options.join("")}.json`);
+    const path = join(this.folder, `${to}-${sha256Of(options.join(" ")).slice(0, 8)}.json`);
     const ends = ["--from", this.tree("before"), "--to", this.tree(to)];
     const done = await this.pointsman("plan", "--fleet", this.fleetFile, ...ends, "-o", path, ...options)
       .ended;
